@@ -1,6 +1,6 @@
-// Lists all of the engine's features, and says when the code of each feature is loaded.
-// docs/internals/adding-a-feature.md says how to add one. Events reach the features in this order, and an aggregator
-// sees the aggregations of the features before it.
+// Lists all of the engine's features, and says when the code of each is loaded. To add one, see
+// docs/internals/adding-a-feature.md. The order matters: features get events in this order, and a feature that adds
+// data such as reactions or pins to a message sees what the features before it have added.
 
 import { first, onUse, withAccount } from './engine/feature.ts';
 import { account } from './features/account/api.ts';

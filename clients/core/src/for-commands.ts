@@ -1,5 +1,5 @@
-// Exports what a command needs to read a view and describe it in words, without the engine. The main entry point loads
-// 400 modules when run from a clone.
+// Exports what a CLI command needs to read a view and describe it in words. Commands import this file to start faster,
+// because `index.ts` loads the whole engine: 400 modules when run unbundled from a clone.
 
 export { ENGINE_ERRORS } from './base/errors.ts';
 export { bytesInWords, countInWords, secondsInWords } from './base/text/words.ts';

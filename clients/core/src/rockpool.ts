@@ -30,7 +30,7 @@ export const DECLARED: ReadonlyMap<string, Action<unknown>> = new Map(
   APIS.flatMap(({ actions }) => Object.entries(actions)),
 );
 
-/** The errors that only a client can detect. docs/reference/errors.md is generated from this table and the protocol's. */
+/** The errors that only a client can detect. docs/reference/errors.md is generated from these and the nodes' errors. */
 export const CLIENT_ERRORS: Merged<ErrorTables[keyof ErrorTables]> = Object.assign(
   {},
   ENGINE_ERRORS,

@@ -44,7 +44,7 @@ async function offerWithinLimit(
 export function withAlwaysOn(platform: Platform, settings: AlwaysOnSettings): Rockpool {
   const { diskLimitBytes: limitBytes, storeBytes, report, isForEverybody } = settings;
   const { blobs, clock } = platform;
-  // An agent that serves everybody ignores pins, because strangers' pins could fill the disk permanently.
+  // An agent that serves everybody does not spare pinned files, or strangers could fill its disk permanently.
   const countsPins = !isForEverybody;
   const disk = new DiskLimit({
     blobs,
@@ -100,8 +100,7 @@ export function withAlwaysOn(platform: Platform, settings: AlwaysOnSettings): Ro
       const offered = await offerWithinLimit(rockpool, disk, [poolId, source, options]);
       if (!offered.ok) return offered;
       const file = engine.swarm.file(fileOf(poolId, offered.value.entryId)?.id ?? '');
-      // This device had downloaded the same file before. From here on, the file counts as its own offer and not as a
-      // download.
+      // If this device has downloaded the same file before, it counts from now on as its own offer, not as a download.
       if (file?.wanted) {
         file.wanted = false;
         await file.save().catch(log.warning('An own offer still counts as a download.'));

@@ -3,8 +3,8 @@
 import type { Bytes } from '@rockpool/protocol';
 
 /**
- * The bytes must no longer be in use, and are empty afterwards. Without this call, V8 collects the whole heap after
- * every few dozen MiB of dropped buffers, which takes a third of a transfer's CPU time. Does nothing for a view into a
+ * Detaches the buffer, which the caller must not use again. Otherwise V8 runs a full garbage collection after every few
+ * dozen MiB of discarded buffers, which takes a third of a file transfer's CPU time. Does nothing for a view into a
  * larger buffer, or where the platform cannot detach buffers.
  */
 export function freeBuffer({ buffer, length }: Bytes): void {

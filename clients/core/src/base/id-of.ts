@@ -1,4 +1,4 @@
-// Converts the id in a reference to hex, with a cache.
+// Converts the id in a `Ref`, which identifies a user or a pool, to hex.
 
 import { type Bytes, type Ref, toHex } from '@rockpool/protocol';
 

@@ -2,7 +2,7 @@
 
 export class CodeNotLoaded extends Error {}
 
-/** Only a success is remembered. A failure rejects with CodeNotLoaded. */
+/** Wraps `load` and caches its result. A failed load rejects with CodeNotLoaded, and the next call tries again. */
 export function loadOnce<Code>(load: () => Promise<Code>): () => Promise<Code> {
   let loading: Promise<Code> | undefined;
   return () => {

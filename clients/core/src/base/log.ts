@@ -84,7 +84,7 @@ function causeInWords(cause: unknown): string {
   // A SyntaxError's message is left out, because the parsers of JSON and of regular expressions quote their input.
   if (cause.name === 'SyntaxError') return cause.name;
   const line = cause.message.replace(/\p{Cc}+/gu, ' ');
-  // An error of the operating system is of no use without its path, and quotes nothing else.
+  // Quoted text may be private, so it is removed. System errors keep it, because they quote only the path that failed.
   const isHarmless = 'syscall' in cause || MISSING_PROPERTY.test(line);
   const message = isHarmless ? line : line.replace(QUOTED, '"…"');
   return `${cause.name}: ${message.slice(0, CAUSE_LENGTH_MAX)}`;
@@ -92,11 +92,11 @@ function causeInWords(cause: unknown): string {
 
 const RECENT_MAX = 50;
 
-/** Keeps the last errors and warnings for a report, and passes all entries on. */
+/** Remembers the latest errors and warnings for a problem report, and forwards every entry to the `next` log. */
 export class RecentFailures implements LogPort {
   readonly #nowMs: () => number;
   readonly #next: LogPort | undefined;
-  /** The map's keys are log lines, the newest last, so a failure that repeats does not push the others out. */
+  /** Has one entry per distinct log line, the newest last, so a repeating failure does not evict the other failures. */
   readonly #seen = new Map<string, { readonly timeMs: number; readonly count: number }>();
 
   constructor(nowMs: () => number, next?: LogPort) {

@@ -25,7 +25,7 @@ export interface IcePaths {
   readonly relayOnly: boolean;
 }
 
-/** Describes what this device supports. The check is made before the person is asked for anything. */
+/** Describes whether this device can run Rockpool and use passkeys. This is checked before the person is prompted. */
 export interface Capabilities {
   /** Says whether Rockpool can run on this device. If not, `blockedBy` has the reason. */
   readonly usable: boolean;
@@ -73,7 +73,7 @@ export interface SocketPort {
    * body of a successful answer or else with undefined. A platform without this method sends no pushes.
    */
   request?(path: string, body?: Bytes): Promise<Bytes | undefined>;
-  /** Signatures for the socket include this origin of the page. */
+  /** The page's origin, which is part of what the device signs to authenticate a socket. */
   readonly origin: string;
 }
 
@@ -96,7 +96,10 @@ export interface HttpExchange {
   cancel(): void;
 }
 
-/** Sends those requests to the public origin whose HTTP statuses the engine must tell apart. Redirects are not followed. */
+/**
+ * Sends HTTP requests to the servers' public origin. Unlike `SocketPort.request`, it reports the status code. Redirects
+ * are not followed.
+ */
 export interface HttpPort {
   send(request: HttpRequest): HttpExchange;
   /** Makes later requests avoid the connections that are open already, which may lead to a machine that has died. */
@@ -141,8 +144,8 @@ export interface PeerConnection {
   addCandidate(candidate: string, mid: string): Promise<void>;
   readonly signalingState: 'stable' | 'have-local-offer' | 'have-remote-offer' | 'closed';
   /**
-   * `once` makes an unordered channel without retransmission. `agreed` makes the pre-negotiated channel that both sides
-   * create, which saves a round trip.
+   * If `sent` is 'once', the channel is unordered and does not retransmit. If it is 'agreed', the channel is
+   * pre-negotiated: both sides create it, which saves a round trip.
    */
   createChannel(label: string, events: ChannelEvents, sent?: 'once' | 'agreed'): Channel;
   /** Sets the servers for the next ICE restart. Returns false if the platform cannot change them on an open connection. */
@@ -182,8 +185,8 @@ export interface TlsSocket {
 }
 
 /**
- * Connects native programs by TLS 1.3 with a pre-shared key. A socket that was passed to `onSocket` stays open until it
- * is closed itself.
+ * Connects native programs by TLS 1.3 with a pre-shared key. Closing the listener or cancelling the dial does not close
+ * a socket that was already passed to `onSocket`.
  */
 export interface TlsPort {
   /** Accepts clients that have the key, at any address of this device. Resolves with undefined if no port can be opened. */
@@ -199,7 +202,7 @@ export interface TlsPort {
 }
 
 export interface PeerConnectionPort {
-  /** Receives the STUN servers in advance. A platform that can use only some of them tests which ones answer. */
+  /** Is called with the STUN URLs before `create`. A platform that can use only a few servers tests which respond. */
   prepare?(stun: readonly string[]): Promise<void>;
   create(paths: IcePaths, events: PeerConnectionEvents): PeerConnection;
   /** Returns whether this platform can use the TURN server with the given URL. */
@@ -234,11 +237,11 @@ interface VisibilityPort {
 export interface TransferLimitPort {
   readonly isPaused: boolean;
   /**
-   * Returns true and counts the bytes if they may be transferred at once. After a false result, `watch` tells when to
-   * try again.
+   * If the limit allows transferring `bytes` immediately, charges them to the limit and returns true. Otherwise returns
+   * false, and `watch` signals when to try again.
    */
   consume(direction: 'up' | 'down', bytes: number): boolean;
-  /** Counts the bytes. If they may not be transferred at once, returns a promise that resolves when they may. */
+  /** Charges `bytes` to the limit. If the transfer has to wait, returns a promise that resolves when it may start. */
   acquire(direction: 'up' | 'down', bytes: number): Promise<void> | undefined;
   /** Calls `onReady` when a delayed transfer may continue. The returned function unsubscribes. */
   watch(onReady: () => void): () => void;
@@ -260,9 +263,9 @@ export interface StorePort {
   /** Resolves with the rows whose key starts with `prefix`, in ascending order. */
   list(prefix: string): Promise<readonly (readonly [key: string, value: Bytes])[]>;
   /**
-   * Groups the rows below `prefix` by their key up to the last slash, and returns the last row of each group,
-   * ascending. All these keys have the same number of slashes. A platform that would have to read all rows
-   * for this omits the method; the whole history is then read at startup.
+   * Treats keys as paths, and resolves with the last row of each directory below `prefix`, in ascending order. All keys
+   * below `prefix` must have the same depth. A platform that would have to scan all rows omits this method, and the
+   * engine then reads the whole history at startup.
    */
   lastOfEach?(prefix: string): Promise<readonly (readonly [key: string, value: Bytes])[]>;
 }
@@ -331,7 +334,7 @@ export interface CryptoPort {
   /** Creates a key pair whose private key can be exported, as an invite link needs. */
   createInviteKey(): Promise<{ readonly priv: Bytes; readonly pub: Bytes }>;
   signWithInviteKey(priv: Bytes, pub: Bytes, message: Bytes): Promise<Bytes>;
-  /** Gives SubtleCrypto to an algorithm whose code is loaded later. A platform without this method sends no pushes. */
+  /** Calls `run` with SubtleCrypto, for code that is loaded on demand. A platform without it cannot send Web Push. */
   withSubtle?<T>(run: (subtle: object) => Promise<T>): Promise<T>;
 }
 
@@ -340,7 +343,7 @@ export interface PasskeyRegistration {
   readonly coseKey: Bytes;
   readonly attestation: Bytes;
   readonly clientData: Bytes;
-  /** The secret is the result for `prf`, if the passkey returns one during registration. */
+  /** The output of WebAuthn's `prf` extension, if the passkey returns one during registration. */
   readonly secret?: Bytes;
 }
 
@@ -351,7 +354,7 @@ export interface PasskeyAssertion {
   readonly sig: Bytes;
   /** The user handle comes from the authenticator, never from a server. It may be empty if `allow` has named the passkey. */
   readonly userHandle: Bytes;
-  /** The secret is the result for `prf`, if the passkey returns one. The secret must never leave this device. */
+  /** The output of WebAuthn's `prf` extension, if the passkey returns one. It must never leave this device. */
   readonly secret?: Bytes;
 }
 
@@ -405,23 +408,27 @@ export interface Platform {
   /** Without a log port, the engine only keeps its last failures for `recentFailures`. */
   readonly log?: LogPort;
   readonly deviceKind: 'browser' | 'desktop' | 'phone' | 'anchor';
-  /** If set, no file is downloaded without a request, because something outside the engine decides which files fit. */
+  /** If set, the engine downloads no file automatically, because outside code decides which files fit on the disk. */
   readonly fetchesOnRequest?: true;
-  /** If set, all offers and stored files are read at startup, because a disk limit ranks them all. */
+  /**
+   * If set, the engine loads all file messages and the rows of all stored files at startup. An always-on device needs
+   * them all to choose which files fit within its disk limit.
+   */
   readonly readsAllFiles?: true;
   /**
-   * If set, the engine runs only to upload unsent data to the servers. Nobody would be told of what the engine
-   * receives, so it is online in no pool, confirms nothing, downloads no file, and extends no sign-in.
+   * If set, the engine runs only to upload unsent data to the servers. The person would not see what it receives, so it
+   * does not appear online in any pool, confirm deliveries, download files, or extend the sign-in.
    */
   readonly onlySends?: true;
   /**
-   * If set, pools that are not in use are closed, and their views have `isAsleep`. If a release up to 0.4.0 has used
-   * the store since this release last did, the platform must first remove the rows that begin with `SUMMARY_ROWS`.
+   * If set, idle pools are closed, and their views have `isAsleep`. Releases up to 0.4.0 do not update the stored
+   * summaries of these pools. So if such a release has used the store in between, the platform must delete the rows
+   * with the prefix `SUMMARY_ROWS` before it starts the engine.
    */
   readonly poolsSleep?: true;
   /**
-   * [CHAT-9] If set, new chats and pools remain requests instead of being joined, and the first messages of a chat come
-   * as whispers.
+   * [CHAT-9] If set, this device does not automatically accept invites to private chats and pools, but shows them as
+   * requests. The first messages of such a chat arrive as whispers.
    */
   readonly joinsOnRequest?: true;
   /** The device has this name, such as `Firefox on Windows`, until a person names it. */

@@ -53,7 +53,7 @@ export function failureText({ error }: Failure): Text {
   return joined(textIn(error, 'message'), textIn(error, 'remedy'));
 }
 
-/** Returns the same failure with texts that fit better than the texts of its code. */
+/** Returns a copy of the failure in which `texts` replace the default message or remedy of its error code. */
 export function reworded(
   { error }: Failure,
   texts: { readonly message?: Text; readonly remedy?: Text },

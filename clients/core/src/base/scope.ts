@@ -10,7 +10,7 @@ export type Scope = Omit<OwnScope, 'close'>;
 
 /** Owns the timers, queues and subscriptions of an open pool or a sign-in. Once the scope is closed, none of its timers runs. */
 export class OwnScope implements Clock {
-  /** This platform uses the scope as its clock. */
+  /** A copy of the platform whose clock is this scope, so that closing the scope cancels the timers set through it. */
   readonly platform: Platform;
   readonly #clock: Clock;
   readonly #timers = new Set<() => void>();
@@ -49,8 +49,8 @@ export class OwnScope implements Clock {
   }
 
   /**
-   * Returns a queue that closing the scope waits for. The queue's steps must therefore not wait for the pool to be
-   * opened again, as writing a record can.
+   * Returns a new queue, and `close` waits for its steps. A step must therefore never wait for the pool to reopen,
+   * which would deadlock. Writing a record is one operation that can wait for that.
    */
   queue(): SerialQueue {
     const queue = new SerialQueue();

@@ -20,7 +20,7 @@ export async function unwrappedEntries<
   const unwrapped: Entry[] = [];
   let [shifted, shift, end] = [entries, 0, 0];
   for (const [at, entry] of entries.entries()) {
-    // An entry begins where the previous entry ends, apart from headers, which shows how often its offset has wrapped.
+    // An entry starts roughly where the previous one ends, so the difference shows how often its offset has wrapped.
     const missing = Math.round((end - entry.offset) / WRAP_BYTES) * WRAP_BYTES;
     if (missing > shift && missing + entry.offset < size) {
       const listing = await list();

@@ -16,13 +16,16 @@ export const SMALL_FILE_BYTES_MAX = 20_000_000;
 export const PREFETCH_BYTES_MIN = 32 * 1024 * 1024;
 /** A device accepts at most this many blocks (4 GiB) before the offer has arrived. */
 export const PREFETCH_BLOCKS_MAX = 16_384;
-/** A prefetch is announced when it has doubled, or has grown by this many blocks. */
+/** While hashing a file, the sender announces its ready blocks when their number has doubled or grown by this many. */
 export const PREFETCH_STEP_BLOCKS_MAX = 32;
 /** A prefetch that has grown too little to be announced at once is announced after this time. */
 export const PREFETCH_ANNOUNCE_MS = 200;
 /** A finished prefetch is deleted if its offer does not arrive within this time. */
 export const PREFETCH_WAIT_MS = 60_000;
-/** This many sample blocks are fetched of a file that this device already has from another pool. The value must not exceed 8. */
+/**
+ * When a second pool offers a stored file, this many blocks are fetched as proof that the pool has it. The value must
+ * not exceed 8, because each block is chosen by 4 bytes of one SHA-256 hash.
+ */
 export const SAMPLE_BLOCKS = 4;
 /** For a download with at least this many blocks, the stored files are searched for blocks to reuse. */
 export const REUSE_BLOCKS_MIN = 8;
@@ -31,7 +34,7 @@ export const REUSE_INDEX_BLOCKS_MAX = 262_144;
 /** The index of reusable blocks is freed after this time without a search. */
 export const REUSE_INDEX_KEPT_MS = 60_000;
 export const REUSE_PARALLEL_BLOCKS = 4;
-/** A prefetch is stopped once this device already has one in this many of its blocks. */
+/** A prefetch stops if at least one in this many of its blocks is found in local files, from which it can be copied. */
 export const PREFETCH_BLOCKS_PER_KNOWN_MIN = 16;
 /** At most this many requests for leaves from one device are answered at once. Further requests are refused. */
 export const LEAF_REQUESTS_SERVED_MAX = 16;
@@ -49,13 +52,13 @@ export const FOLDER_PATH_BYTES_MAX = 4096;
  * this many bytes does so.
  */
 export const FOLDER_ALIGNED_BYTES = 4 * 1024 * 1024;
-/** In a path that is deeper than this, everything from this depth on is saved as one name. */
+/** When a received folder is saved, path segments from this depth on are joined into a single file name. */
 export const FOLDER_DEPTH_MAX = 64;
 /** Automatic downloads leave this much space free for messages, which share the storage. */
 export const FREE_BYTES_RESERVED = 64 * 1024 * 1024;
 /**
- * A `seek` frame names at most this many files. While a peer is a source for this many downloads, it gets no further
- * `seek` frame.
+ * A `seek` frame, which asks a peer which files it has, lists at most this many. No more such frames are sent to a peer
+ * while it is a source for this many downloads.
  */
 export const FILES_SOUGHT_MAX = 256;
 /** Two `seek` frames to one device are at least this far apart. */
@@ -68,7 +71,7 @@ export const DOWNLOADS_ACTIVE_MAX = 3;
 /** A connection has at least two open requests, so that one block is on its way while the next block is read. */
 export const REQUESTS_PER_CONNECTION_MIN = 2;
 export const REQUESTS_PER_SOURCE_MAX = 32;
-/** A source is asked for as many blocks as it sends in this time and one round trip. */
+/** A source is given as many open requests as it can answer in this time plus one round trip. */
 export const REQUEST_QUEUE_MS = 400;
 /** Extra connections are opened for a download of at least this many blocks. */
 export const EXTRA_BLOCKS_MIN = 8;
@@ -85,19 +88,19 @@ export const READ_AHEAD_BLOCKS = 4;
 /** After sending this many invalid blocks of a file, a source is not asked for that file again. */
 export const SOURCE_STRIKES_MAX = 3;
 export const SOURCE_SILENCE_MS = 10_000;
-/** A source may be silent for this long while its connection carries other blocks. */
+/** While a source's connection carries other blocks, requests time out after this long instead of SOURCE_SILENCE_MS. */
 export const BUSY_SOURCE_SILENCE_MS = 60_000;
 export const BITFIELD_SAVE_MS = 500;
-/** New blocks are announced after this time. Each device on a block's way through a pool adds this delay. */
+/** Newly downloaded blocks are announced to peers after this delay, so each hop from device to device adds it. */
 export const HAVE_UPDATE_MS = 100;
-/** This many bytes of a file's bitfield are compared per HAVE_UPDATE_MS, which is enough for a file of 32 GiB. */
+/** A bitfield above this size, which means a file above 32 GiB, is scanned for new blocks proportionally less often. */
 export const HAVE_BYTES_PER_UPDATE = 16 * 1024;
 export const SPEED_SAMPLE_MS = 500;
 /** While connected devices together send at least at this rate, no block is fetched from the mailbox in addition. */
 export const FAST_PEERS_BYTES_PER_SECOND = 2 * 1024 * 1024;
 /**
- * Connected devices have this long to reach FAST_PEERS_BYTES_PER_SECOND. A file that they will finish within this time
- * is not fetched by another route.
+ * If peers send slower than FAST_PEERS_BYTES_PER_SECOND for this long, blocks are also fetched from the mailbox, except
+ * for a file that the peers will finish within this time.
  */
 export const SLOW_PEERS_MS = 2_000;
 export const PICK_SCAN_BLOCKS_MAX = 4096;
@@ -110,11 +113,11 @@ export const COPIES_KEPT_IN_SMALL_POOL = 2;
 export const SMALL_POOL_DEVICES_MAX = 4;
 /** The copies of a file on at most this many other devices are remembered. */
 export const COPIES_KNOWN_MAX = 32;
-/** A copy counts for this long after its device has confirmed it. */
+/** After a device has confirmed that it has a file, other devices rely on that copy for this long. */
 export const COPY_TRUSTED_MS = 30 * 86_400_000;
 /**
- * A confirmation of a copy replaces the stored confirmation only after this time, so that not every connection writes a
- * row for every file.
+ * When a device confirms again that it has a file, the stored time is updated only if it is this old. Otherwise every
+ * new connection would write a row for every file.
  */
 export const COPY_RENEWED_MS = 7 * 86_400_000;
 

@@ -26,8 +26,8 @@ export function accountDevices(engine: EngineContext): readonly OwnDeviceView[] 
     const isThis = deviceId === self;
     const isExpired = !isThis && !isDeviceActive(entry, nowMs);
     if (!isThis && renewed.has(deviceId)) continue;
-    // [PUSH-13] An expired device stays listed because it is woken until it is removed. A borrowed device is never
-    // woken.
+    // [PUSH-13] An expired device stays in the list, because it still gets push notifications until it is removed. A
+    // borrowed computer gets none, so it is left out.
     if (isExpired && (revocations.ended.has(deviceId) || entry.capability !== 'full')) continue;
     const passkeyId = passkeyOfDevice.get(deviceId);
     const name = isThis ? engine.names.device : nameInAnyPool(engine, deviceId);
@@ -55,7 +55,10 @@ export function accountDevices(engine: EngineContext): readonly OwnDeviceView[] 
   return devices.sort((a, b) => Number(b.isThis) - Number(a.isThis) || b.addedMs - a.addedMs);
 }
 
-/** [USR-23] Returns the device ids that are revoked although nodes still accept them. */
+/**
+ * [USR-23] Returns the ids that devices treat as revoked but nodes still accept: the former ids of a revoked device,
+ * and any device that those ids have added since.
+ */
 export function revokedButAcceptedIds(engine: FeatureContext): readonly string[] {
   const account = engine.account();
   const chain = account && engine.chains.user(account.user);

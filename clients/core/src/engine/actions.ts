@@ -18,9 +18,9 @@ export interface EngineBasics {
   view(): ClientView;
   subscribe(listener: () => void): () => void;
   /**
-   * Sets the pool on screen. That pool's entries count as read, and the pool stays open and connected. The entries of
-   * the pools in `alsoShown`, which are in other windows, count as read too. In the pools in `scrolled`, only the
-   * entries that `markShown` names count as read.
+   * Sets the pool on screen, which stays open and connected, and whose entries are marked as read. So are the entries
+   * of the pools in `alsoShown`, which other windows show. For the pools in `scrolled`, an entry is marked as read only
+   * when it is passed to `markShown`.
    */
   setActivePool(poolId: Id | undefined, alsoShown?: readonly Id[], scrolled?: readonly Id[]): void;
   stop(): Promise<void>;
@@ -59,7 +59,7 @@ class ActionRunner {
   readonly #engine: Engine;
   /** Actions wait for the start, because before it they would find no account and no pool. */
   readonly #started: Promise<void>;
-  /** Passkey prompts and changes of chains run one after another. */
+  /** Resolves when the last queued action has ended. Actions that prompt for a passkey or change a chain are queued. */
   #last: Promise<unknown>;
 
   constructor(engine: Engine, started: Promise<void>) {
@@ -161,7 +161,7 @@ class ActionRunner {
 /** Changes fail with these codes while the servers lack entries of the chain, or do not know this device. */
 const BEHIND_CODES = ['OFFLINE', 'CHAIN_CONFLICT', 'CHAIN_STALE', 'CHAIN_UNKNOWN'];
 
-/** The cast is safe, because the list of features has checked the types of the handlers. */
+/** The cast is safe, because each handler's type is checked where its feature is listed in features.ts. */
 function handlerOf(part: object, name: string): Call {
   const handler = (part as { readonly actions?: Readonly<Record<string, Call>> }).actions?.[name];
   if (handler === undefined) throw new Error(`the action ${name} has no handler`);

@@ -7,16 +7,16 @@ import { loadAccount } from '../identity/account.ts';
 import { RECORD_LOGS_PER_DEVICE_MAX } from '../records/limits.ts';
 
 /**
- * A disk on which every start looks like a restore must not use up the number of logs that other devices accept. Once a
- * device has this many logs, only CLI-3 applies.
+ * Each restore starts new logs, but peers accept only a limited number per device, and on some disks every start looks
+ * like a restore. So beyond this many logs, a new one is started only when a peer proves a fork (CLI-3).
  */
 const LOGS_MAX = RECORD_LOGS_PER_DEVICE_MAX / 4;
 const NO_POOL = new Uint8Array(0);
 
 /**
- * Forgets which logs this device writes, because other devices may have more of their records. Also forgets which
- * copies of files other devices have confirmed, because those copies may have been deleted since. No record or file is
- * removed, so a store that was only moved loses nothing.
+ * Makes this device start new logs, because peers may have later records of the old logs, and appending would fork
+ * them. Also forgets which files other devices have confirmed having, because they may have deleted them since. No
+ * record or file is removed, so nothing is lost if the store was merely moved.
  */
 export async function prepareRestoredStore(store: StorePort): Promise<void> {
   const account = await loadAccount(store);

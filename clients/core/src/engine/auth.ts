@@ -1,4 +1,4 @@
-// Keeps this device's account: loads it, signs in, replaces the device's keys, and signs out when they have expired.
+// Manages this device's account: loads it, signs in, replaces the device's keys, and signs out when they have expired.
 
 import { SerialQueue } from '@rockpool/async/serial-queue';
 import { loadOnce } from '../base/load-once.ts';
@@ -59,8 +59,8 @@ export class Auth implements AccountSetup {
   }
 
   prepareSignIn() {
-    // HPKE is loaded before any pool opens, because if loading failed later, a whisper would be taken for somebody
-    // else's.
+    // The HPKE code is loaded before any pool opens. If it failed to load later, a whisper to this person could not be
+    // decrypted, and would be mistaken for a whisper to somebody else.
     return Promise.all([
       loadSignedIn(),
       loadHpke(),
@@ -121,7 +121,7 @@ export class Auth implements AccountSetup {
   async #reopenAs(account: Account): Promise<void> {
     const { engine } = this.#deps;
     await saveAccount(engine.writer, account);
-    // The old keys sign the ends of their logs. If the old keys are gone, the logs just stay open.
+    // The old keys sign a final record that closes each of their logs. If those keys are gone, the logs just stay open.
     for (const openPool of engine.openPools.values())
       await openPool.closeLogs().catch((cause) => engine.fail('Logs could not be closed.', cause));
     this.account = account;

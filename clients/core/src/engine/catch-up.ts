@@ -21,9 +21,9 @@ interface CatchUpDeps {
 
 export class CatchUp {
   isDone = false;
-  /** Resolves when the newest socket watches its pools and the relays are known. */
+  /** Resolves when the current socket has subscribed to this device's pools, and the TURN servers are known. */
   seesPeers: Promise<unknown> = Promise.resolve();
-  /** Resolves when the newest socket has sent its watch list. */
+  /** Resolves when the current socket has sent the node the list of pools whose events this device wants. */
   #watching = Promise.resolve();
   readonly #deps: CatchUpDeps;
 

@@ -37,11 +37,11 @@ export class ChainFollower {
   readonly #engine: SignedInDeps;
   readonly #retries: Retries;
   /**
-   * Counts the entries of the account's chain that need no notice any more, because they were announced or are older
-   * than this run.
+   * The index in the account's chain from which the person must still be notified of added devices. Earlier entries
+   * have been announced, or existed before the engine started.
    */
   #chainEntriesAnnounced: number | undefined;
-  /** The last `readAll` fetched these first pages of members' chains. */
+  /** The first page of each member's chain, which `readAll` fetches ahead for `readMembersOfSmallPools`. */
   #memberPages: FirstPages = new Map();
   /** Maps a user id in hex to the time when the user's chain was last read because a device seemed to have expired. */
   readonly #lapsedReadMs = new Map<string, number>();
@@ -59,8 +59,8 @@ export class ChainFollower {
   }
 
   /**
-   * Reads all chains after a socket was authenticated, because pushes may have been missed. Nodes report only the chain
-   * entries that are added after `watching` resolves, so the chains are compared only then.
+   * Reads all chains after a socket was authenticated, because changes may have been missed while offline. `watching`
+   * resolves once the socket has subscribed to changes. The chains are read only then, so no change falls in between.
    */
   async readAll(watching?: Promise<void>): Promise<Tried> {
     const { session, chains, platform } = this.#engine;
@@ -90,7 +90,8 @@ export class ChainFollower {
     const read = (ref: Ref) => session.online && this.#readPool(ref, pages, queue);
     await readEach([...ordered, ...others.filter((ref) => this.#isKnown(ref))], read);
     if (!session.online) return 'offline';
-    // [CLI-32] After a new sign-in, the pools that the person has left are stored, but neither listed nor open.
+    // [CLI-32] After a new sign-in, the store may have pools that the person has left, and that are neither listed nor
+    // open. Reading them opens them, so that they get erased.
     const remaining = others.filter((ref) => !this.#isKnown(ref));
     logOf(platform, 'engine').spawn(
       readEach(remaining, read),
@@ -102,7 +103,7 @@ export class ChainFollower {
     return undefined;
   }
 
-  /** Sends all chain entries to restored servers that do not know this device, so that they can learn of the device again. */
+  /** Uploads all chain entries to servers that were restored from a backup and so have forgotten this device. */
   async restoreUnknownDevice(ask: Ask): Promise<void> {
     const { chains, platform } = this.#engine;
     const account = this.#engine.account();
@@ -160,8 +161,9 @@ export class ChainFollower {
   }
 
   /**
-   * Members may have added or removed devices while this device was offline. A large pool would mean hundreds of
-   * chains, so there this device learns of changes from its neighbours, and when it needs a member's devices.
+   * Reads the members' chains, because they may have added or removed devices while this device was offline. Large
+   * pools are skipped, because they have hundreds of chains. There, this device hears of changes from its peers, or
+   * reads a member's chain when it needs that member's devices.
    */
   async readMembersOfSmallPools(): Promise<void> {
     const known = this.#memberPages;
@@ -173,8 +175,8 @@ export class ChainFollower {
   }
 
   /**
-   * [CLI-50] Reads the chains of members whose devices seem to have expired. Extending a sign-in leaves no trace in a
-   * pool, so in a large pool nothing else shows that a device has not expired.
+   * [CLI-50] In a large pool, reads the chains of members who have a device that seems to have expired. The device may
+   * have extended its sign-in, which only the member's own chain would show.
    */
   async readLapsedMembers({ members }: PoolInstance): Promise<void> {
     const { session } = this.#engine;
@@ -222,8 +224,8 @@ export class ChainFollower {
   }
 
   /**
-   * Nodes report only what happens while this device is online. Former members are read too, because they may have
-   * added devices before they left.
+   * Reads the chains of all members, because nodes do not report changes made while this device was offline. Former
+   * members are included, because they may have added devices before they left.
    */
   async #readMembers(pool: Ref): Promise<void> {
     const { chains } = this.#engine;
@@ -290,8 +292,8 @@ export class ChainFollower {
     );
     const chain = chains.user(account.user);
     if (chain === undefined) return refreshed;
-    // Other code extends this chain too, so the notices start after the last announced entry, not at the chain's length
-    // before this refresh.
+    // The notices start after the last announced entry, not at the chain's length before this refresh, because other
+    // code may have added entries in between.
     const from = this.#chainEntriesAnnounced ?? chain.entries.length;
     this.#chainEntriesAnnounced = chain.entries.length;
     for (const update of addedDeviceNotices(chain, from, account.device))

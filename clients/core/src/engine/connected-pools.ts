@@ -19,11 +19,14 @@ export class ConnectedPools {
   #shown: readonly Id[] = [];
   /** Maps each pool in which the person has just acted to the function that cancels the pool's timer. */
   readonly #used = new Map<Id, () => void>();
-  /** For each pool in which this device lacks something, lists the devices that have been connected since they came online. */
+  /**
+   * For each pool in which this device is missing records or files, lists the peers that it has already tried. A peer
+   * is removed from the list when it goes offline.
+   */
   readonly #asked = new Map<Id, Set<Id>>();
-  /** These facts take a pass over all files to compute, so they are cached until the open pool changes. */
+  /** Computing these two flags scans all of a pool's files, so they are cached until the pool changes. */
   readonly #facts = new WeakMap<PoolInstance, { isLacking: boolean; isDownloading: boolean }>();
-  /** For each sleeping pool, lists the devices that the pool had met while it was open. */
+  /** Preserves each sleeping pool's `peers.met`: the devices that have told it which records they have. */
   readonly #met = new Map<Id, ReadonlySet<Id>>();
   readonly #changed = new Set<Id>();
   readonly #check: Soon;
@@ -82,7 +85,7 @@ export class ConnectedPools {
       if (!this.#engine.mesh.isReachable(id, device)) asked?.delete(device);
   }
 
-  /** Any device may have come and gone while this device had no connection to a node. */
+  /** Forgets which peers were tried, because any of them may have got new data while this device was offline. */
   onOnline(): void {
     this.#asked.clear();
     this.#met.clear();
@@ -110,8 +113,8 @@ export class ConnectedPools {
     const summary = this.#engine.pools.get(id)?.summary;
     const openPool = this.#engine.openPools.get(id);
     if (openPool !== undefined && this.isInUse(openPool)) return 'inUse';
-    // An always-on device connects to every device that it has not met, because members rely on it and cannot know if
-    // it was restored from a backup.
+    // An always-on device connects to every device that it has not yet synced with since it came online. Members rely
+    // on it to have their records, and would not notice if a restore from a backup had lost some.
     if (this.#engine.platform.deviceKind === 'anchor' && !openPool?.peers.met.has(device))
       return 'due';
     const lacks = openPool ? this.#factsOf(openPool).isLacking : summary?.isLacking;
@@ -124,12 +127,12 @@ export class ConnectedPools {
   keepsIdle(id: Id, device: Id): boolean {
     const { platform, session, openPools, mesh } = this.#engine;
     const openPool = openPools.get(id);
-    // While no node is reachable, existing connections are kept, because reconnecting would need a node.
+    // While no node is reachable, existing connections stay open, because reconnecting needs a node for signaling.
     if (!session.online && mesh.connectedDevices(id).includes(device)) return true;
     if (openPool === undefined || platform.poolsSleep) return false;
     if (!AGENT_KINDS.includes(platform.deviceKind)) return platform.deviceKind === 'browser';
-    // An agent keeps idle connections only to other agents, because a connection would keep the pool from sleeping in a
-    // browser.
+    // An agent keeps idle connections only to other agents. An open connection to a browser would stop that browser
+    // from putting the pool to sleep.
     return AGENT_KINDS.includes(openPool.device(device)?.kind) && !openPool.authors.chatPeople;
   }
 
@@ -147,7 +150,7 @@ export class ConnectedPools {
     const openPool = openPools.get(id);
     if (openPool === undefined) return;
     const before = this.#facts.get(openPool);
-    // A source whose connection breaks during a download must be asked again.
+    // During a download, no peer is recorded as already tried, so that this device reconnects if a source drops out.
     const wasLacking = before?.isLacking && !before.isDownloading;
     this.#facts.delete(openPool);
     const asked = [...(this.#asked.get(id) ?? []), ...mesh.connectedDevices(id)];

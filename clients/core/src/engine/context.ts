@@ -1,4 +1,4 @@
-// Defines the engine as its own components and the features see it.
+// Defines the interfaces through which the engine's components and the features use the engine.
 
 import type { Ref } from '@rockpool/protocol';
 import type { RecentFailures } from '../base/log.ts';
@@ -31,15 +31,18 @@ export interface ActionCall {
 export interface PoolSleep<R = PoolInstance> {
   /** Resolves with the open pool, which stays open for a few seconds. */
   wake(id: Id): Promise<R | undefined>;
-  /** Works like `wake`, for something that the person does. The pool also connects to its devices. */
+  /** Works like `wake`, and also connects to the pool's other devices. Use it for actions of the person. */
   use(id: Id): Promise<R | undefined>;
-  /** Runs the work while the given pools are in `openPools`. Pools that are opened only for the work are passive. */
+  /**
+   * Keeps the given pools open while `work` runs. A pool opened only for this is passive: it can be read, but does not
+   * check the mailbox until something happens in it.
+   */
   whileOpen<T>(ids: Iterable<Id>, work: () => T | Promise<T>): Promise<T>;
-  /** Opens the pool as a passive pool unless it is open already, and keeps it open for `forMs`. */
+  /** Keeps the pool open for `forMs`. A sleeping pool is opened as passive (see `whileOpen`). */
   keepOpen(id: Id, forMs: number): void;
-  /** Records that the pool has work due. The pool is queued for opening, at the latest after the next start. */
+  /** Marks a pool as having pending work, so that it is opened soon, or at the latest after the next start. */
   outdate(id: Id): void;
-  /** While `isDeferred` is true, a pool that is new on this device opens only when it is asked for. */
+  /** While `isDeferred` is true, pools that were never opened on this device open on demand, not in the background. */
   deferUnopened(isDeferred: boolean): void;
 }
 
@@ -74,7 +77,10 @@ interface Context<R, Pool extends ListedPool> extends PoolInstanceDeps, AccountC
   connectedPool(pool: Ref): Pool | undefined;
   /** Opens a pool whose chain is stored here, and subscribes to its events. */
   openPool(ref: Ref): Promise<R>;
-  /** Resolves once the consequences of removals are written into the pools' chains, as far as that is possible at the moment. */
+  /**
+   * After devices were revoked, withdraws the invites that they knew and records where their logs end, in each pool's
+   * chain. Resolves when everything that is possible at the moment is done.
+   */
   followUpRemovals(): Promise<void>;
   /** Resolves with the call to run, which is the given call unless a feature redirects it. */
   redirect(call: ActionCall): Promise<ActionResult<ActionCall>>;

@@ -58,7 +58,7 @@ export function createMesh(
         open: (encrypted, info) => platform.keys.open(account.keys, encrypted, info),
       };
     },
-    // A server may send any pool's chain, so the mesh connects only in pools of which this person is a member.
+    // Membership is checked here, because a server could send the chain of a pool that this person is not in.
     device: (pool, device) => {
       const found = engine.connectedPool(pool)?.device(device);
       return found && !chains.isDeleted(found.user) ? found : undefined;

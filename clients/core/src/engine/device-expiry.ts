@@ -119,15 +119,15 @@ export class DeviceExpiry {
     if (entry === undefined || this.#leftMs(account) >= DEVICE_REST_MS) return false;
     const addedMs = chain?.entries[entry.addedSeq]?.time ?? 0;
     if (session.nowMs() - addedMs >= EXTENSION_AGE_MIN_MS) return true;
-    // Keys that replace extended keys may be extended at once. They need not wait for a later day, on which the device
-    // may only run again after a long time.
+    // New keys normally wait EXTENSION_AGE_MIN_MS before they are extended. The wait is skipped if this device's former
+    // keys were extended, because the device may not run again for a long time.
     const former = await loadRetiredKeys(platform.store);
     return !!chain && !!former && accountHistory(chain).extendedMs.has(toHex(former.device));
   }
 
   /**
-   * [CLI-49] New keys are the last resort, for a device that cannot extend its sign-in or has already begun to renew
-   * its keys.
+   * [CLI-49] Extends the expiry of the current keys. Renewing, which replaces the keys, is the last resort shortly
+   * before they expire: it is used if the cluster is too old to extend keys, or if a renewal has already begun.
    */
   async #keepSignedIn(account: Account): Promise<Submitted> {
     const isLate = this.#leftMs(account) <= DEVICE_RENEWAL_MS;
@@ -168,8 +168,8 @@ export class DeviceExpiry {
       const chainEntry = encodeCbor({ ...place, device: account.device, expiry });
       return { ok: true, value: await signStatement(this.#deps, chainEntry) };
     };
-    // A CHAIN_LEVEL refusal is not waited out, because waiting for the cluster version would delay each catch-up. Nodes
-    // ask clients to reconnect when the version has risen.
+    // CHAIN_LEVEL means that the cluster version is too low. It is not retried, because that would delay every
+    // catch-up. Nodes ask clients to reconnect once the version has risen, and the extension is tried again then.
     return submitUserChainEntry(this.#deps, build, 'CHAIN_LEVEL');
   }
 }

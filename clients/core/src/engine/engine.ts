@@ -49,13 +49,13 @@ import { WatchList } from './watch-list.ts';
 import { watchNetwork, watchVisibility } from './watch-platform.ts';
 
 /**
- * The code for an account is loaded after this delay, because a person reads the first page for longer before needing
- * that code. A person who arrives by a link needs the code at once.
+ * The code that needs an account is preloaded after this delay; a person spends longer than that on the first page.
+ * There is no delay if the page was opened by a link such as an invite, which needs that code immediately.
  */
 const ACCOUNT_CODE_DELAY_MS = 1_000;
 /**
- * The remaining code is loaded after this delay, because an open page must have all its code once its servers are gone
- * or serve only the files of a newer release.
+ * All other code is preloaded after this delay. Loading it on demand could fail, because by then the servers may be
+ * down, or may serve only the files of a newer release.
  */
 const OTHER_CODE_DELAY_MS = 10_000;
 
@@ -185,7 +185,7 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
       onNodeStopped: () => this.#onNodeStopped(),
       onDeviceUnknown: (ask) => this.#follower.restoreUnknownDevice(ask),
       whyUnknown: (ask) => this.#follower.lost.whyUnknown(ask),
-      // Frames pushed during the start are ignored, because what they report is read once the start has finished.
+      // Frames that arrive during startup are dropped, because the catch-up after startup fetches the current state.
       onPush: (frame) => this.isStarting || this.#frames.add(frame),
       onServerTime: () => this.isStarting || this.#onServerTime(),
       onChange: () => this.#pathsChanged(),
@@ -425,7 +425,7 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
   }
 
   #pathsChanged(): void {
-    // A neighbour may not have heard that this device was revoked, so this device closes its connections itself.
+    // If the nodes have revoked this device, it closes its peer connections itself, because peers may not know yet.
     if (this.session.view().isDeviceUnknown === true) this.mesh.restart();
     for (const openPool of this.openPools.values()) openPool.pathsChanged();
     this.changed();

@@ -28,7 +28,10 @@ const PAGE_ROWS = 10 ** PAGE_DIGITS;
 const ROW_BYTES_MAX = 64 * 1024;
 const erasingRowSchema = map({ v: oneOf(1), keepsWhispers: oneOf(0, 1) });
 
-/** If some whispers are kept, the second logs are kept too, but their other records lose their bodies. */
+/**
+ * Stores the pool's `erasing` row. `whispers` lists the entries that must survive. If there are any, the second logs,
+ * which contain them, are not deleted; only the bodies of their other records are.
+ */
 export async function beginErasing(deps: Deps, [, pool]: Ref, whispers: ReadonlySet<string>) {
   const { platform, writer } = deps;
   const { records, looseRecords } = logKeys(pool, 'second');
@@ -40,8 +43,8 @@ export async function beginErasing(deps: Deps, [, pool]: Ref, whispers: Readonly
     }
   }
   const mark = encodeCbor({ v: 1, keepsWhispers: whispers.size > 0 ? 1 : 0 });
-  // The stripped records and the `erasing` row go into one batch, because after joining again, the missing bodies are
-  // fetched only if the index is rebuilt.
+  // The stripped records and the `erasing` row are written in one batch. That row ensures that the index is erased too,
+  // and only a rebuilt index makes the device fetch the missing bodies if the person joins again.
   await Promise.all([
     ...stripped.map(([key, row]) => writer.erase(key, row)),
     writer.put(rowKeys.erasing(pool), mark),
@@ -76,10 +79,7 @@ export async function finishErasing({ platform: { store }, writer }: Deps, [, po
   await writer.put(rowKeys.erasing(pool), undefined);
 }
 
-/**
- * Returns the prefixes that list the records of the logs one page at a time. The newest pages come first, so no page is
- * read twice.
- */
+/** Returns key prefixes that each cover up to PAGE_ROWS records of a log, newest first, so no page is read twice. */
 async function pagesOfLogs(store: StorePort, records: string): Promise<readonly string[]> {
   return ((await store.lastOfEach?.(records)) ?? []).flatMap(([key]) => {
     const digits = key.length - key.lastIndexOf('/') - 1 - PAGE_DIGITS;

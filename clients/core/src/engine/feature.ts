@@ -17,26 +17,26 @@ import type { ActionCall, FeatureContext, SignIn } from './context.ts';
 
 export type Acted<Value = undefined> = Promise<ActionResult<Value>>;
 
-/** Describes an argument as a program gives it: either the id of an entry of the pool, or a value that matches the schema. */
+/** Describes one argument that an external program passes: 'entry' for the id of a pool's entry, or else a schema. */
 export type ActionInput = 'entry' | Schema<unknown>;
 
 export interface ActionRules {
   /**
-   * Says where the action runs if another tab or an agent has the engine.
-   * - `forwarded` (the default): the action runs where the engine is.
-   * - `sent`: the action is forwarded, but has no result that could report a failure.
-   * - `idempotent`: the action is forwarded, and repeated if the engine moves before answering.
-   * - `here`: the tab first takes the engine over, because browsers ask for a passkey only in the tab in front, or
-   * because the action reads a whole archive. A window cannot take the engine over, so it does not offer the action.
+   * Says how the action is called when the engine runs elsewhere: in another tab, or in an agent.
+   * - `forwarded` (the default): the call is forwarded to the engine.
+   * - `sent`: the call is forwarded, but has no result that could report a failure.
+   * - `idempotent`: the call is forwarded, and repeated if the engine moves to another tab before answering.
+   * - `here`: the calling tab first takes over the engine, because only the foreground tab can prompt for a passkey, or
+   *   because the action reads a whole archive. The desktop app's window cannot take over, so it lacks these actions.
    * - `own`: each tab has its own implementation of the action.
    */
   readonly remote?: 'forwarded' | 'sent' | 'idempotent' | 'here' | 'own';
   /**
-   * With either value, this action starts only after all earlier `queued` actions have ended. A `queued` action also
-   * delays the ordered actions that follow it.
+   * - `queued`: the action joins a queue whose actions run one at a time.
+   * - `afterOthers`: the action waits for the actions already in that queue, but does not hold up later ones.
    */
   readonly order?: 'queued' | 'afterOthers';
-  /** The action writes no record, so it also runs while a forked chain stops the pool. */
+  /** The action writes no record, so it is allowed even while sending is paused because the pool's chain has forked. */
   readonly isLocal?: true;
   /** All pools are open while the action runs. Opening takes a moment where pools sleep, so this flag is for rare actions. */
   readonly opensAllPools?: true;
@@ -60,7 +60,7 @@ export interface Action<Signature = AnyFunction, On = 'device' | 'pool' | 'atOnc
   readonly signature?: Signature;
 }
 
-/** Declares an action of the device. The action never throws, and its caller finds its effect in the view. */
+/** Declares an action that is not tied to a pool. It never throws, and the view is updated before it resolves. */
 export function onDevice<Signature extends (...args: never[]) => Acted<unknown>>(
   rules: ActionRules = {},
 ): Action<Signature, 'device'> {
@@ -135,7 +135,7 @@ export interface DevicePlugin {
   load?(): Promise<unknown>;
   /** Is called each time that a pool opens. `summary` is the summary that the pool had while it slept. */
   pool?(openPool: OpenPool, summary?: Summary): PoolPlugin;
-  /** Is called when a pool is listed with its summary, either at startup or because the open pool closes. */
+  /** Is called when a pool goes to sleep, and at startup for each pool that is already asleep. */
   onAsleep?(pool: ListedPool): void;
   /** Returns fields that are added to `ClientView.me`, or that replace some of its fields. */
   me?(me: Me): Partial<Me>;
@@ -159,7 +159,7 @@ export interface DevicePlugin {
   onNewDevice?(secrets: SignInSecrets): void;
   /** Is called when a node has accepted this device. */
   onOnline?(): void;
-  /** Is called when the node has named the person's pools, and the pools are listed. */
+  /** Is called when the list of the person's pools has been fetched from a node, and the engine has all of them. */
   onPoolsRead?(): void;
   /** Is called when a node has sent a frame without a request. */
   onServerFrame?(frame: ServerFrame): void;
@@ -172,7 +172,7 @@ export interface DevicePlugin {
   onFileChanged?(fileId: string): void;
   onDownloaded?(fileId: string): void;
   onUploaded?(fileId: string, pool: string): void;
-  /** Is called when a message or file may have been deleted. A plugin must not keep a copy of the deleted item's name. */
+  /** Is called when a message or file may have been deleted, so that the plugin can erase any copy of its name. */
   onDeleted?(): void;
   /** Is called when the plugin must stop. The engine waits for the result. */
   stop?(): unknown;

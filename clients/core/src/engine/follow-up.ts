@@ -1,6 +1,6 @@
-// Writes the consequences of a removal into each pool's chain. Every device with the right to do so tries, because the
-// removing device may stop before it is done. Invites are withdrawn at once. The ends of logs need the pool's history,
-// and are written once the history has arrived.
+// After a device or member is removed, updates each pool's chain: withdraws the invites that a removed device may know,
+// and records where its logs end. Every authorised device tries this, because the remover may stop before it is done.
+// Invites are withdrawn immediately, but log ends are written only once the pool's history has arrived.
 
 import { backoffMs } from '@rockpool/async/backoff';
 import { SerialQueue } from '@rockpool/async/serial-queue';
@@ -21,10 +21,7 @@ export class RemovalFollowUp {
   readonly #engine: EngineContext;
   readonly #scope: Scope;
   readonly #waits = new LogEndWaits();
-  /**
-   * Maps a pool and a device (ids in hex) to the function that cancels the timer of the wait before that device's logs
-   * are ended.
-   */
+  /** A removed device's logs are ended after a wait. This maps `pool/device` to a function that cancels that timer. */
   readonly #cancelWaits = new Map<string, () => void>();
   readonly #queue = new SerialQueue();
   #cancelTimer: (() => void) | undefined;
@@ -47,8 +44,8 @@ export class RemovalFollowUp {
   }
 
   /**
-   * Resolves once everything that is possible at the moment is done. If no node is reached, the next authentication
-   * runs the follow-up again.
+   * Writes all chain entries that can be written at the moment. If no node is reachable, this method runs again after
+   * the next authentication.
    */
   run(): Promise<unknown> {
     return this.#queue
@@ -71,7 +68,7 @@ export class RemovalFollowUp {
     this.runSoon(backoffMs(pauses, this.#refusals++, platform.random));
   }
 
-  /** Each change is computed again before each attempt, because other devices do the same work. */
+  /** Each chain change is recomputed before each attempt, because another device may have made it in the meantime. */
   async #followUp(openPool: PoolInstance): Promise<readonly Refusal[]> {
     const engine = this.#engine;
     const ownDevices = [...(openPool.members.all().get(openPool.userId)?.devices.values() ?? [])];
@@ -140,8 +137,9 @@ export function isFollowUpDue(engine: EngineContext, openPool: PoolInstance): bo
 }
 
 /**
- * A revoked device could go on writing with old dates, so the chain records where that device's logs end. An end
- * without any logs is never written, because devices that lack the history would then refuse all of it.
+ * Builds the chain entry that fixes the length of a revoked device's logs, so that it cannot add backdated records.
+ * Returns undefined if none of its logs is stored here: an entry that lists no logs would make devices reject all of
+ * its records that they do not have yet.
  */
 function endOfLogs(
   openPool: PoolInstance,
@@ -158,8 +156,8 @@ function endOfLogs(
 }
 
 /**
- * [POOL-11] A device that was revoked while its person was an owner may have made or known any invite from before its
- * revocation.
+ * [POOL-11] Builds the withdrawal of an open invite if an owner's revoked device may know it. That is the case if the
+ * device was revoked after the invite was made, and while its person was an owner.
  */
 function inviteWithdrawal(
   engine: EngineContext,
@@ -177,7 +175,7 @@ function inviteWithdrawal(
   const knewIt = ({ user, device, revocation }: PoolDevice, ownerSinceMs: number) => {
     if (revocation?.isShutOut !== true) return false;
     if (toHex(device) === toHex(author.device)) return true;
-    // The clocks of two chains may differ a little, so the author's own chain is compared by seq.
+    // Times in different chains may be skewed, so seqs are compared instead if the device belongs to the inviter.
     return toHex(user[1]) === toHex(author.user[1])
       ? author.head[0] < revocation.seq
       : Math.max(chainEntry.time, ownerSinceMs) <=
@@ -191,18 +189,21 @@ function inviteWithdrawal(
   return isKnown ? { kind: 'pool.withdraw', invite } : undefined;
 }
 
-/** [POOL-9] The chain repeats rulings where it can, so that the rulings outlast the logs that contain them. */
+/**
+ * [POOL-9] Builds a `pool.end` chain entry that copies a ruling on which of a removed member's or device's records to
+ * keep. In the chain, the ruling outlasts the log in which it was written.
+ */
 function repeatedRuling(openPool: PoolInstance, subject: string): PoolChange | undefined {
   const statement = openPool.chainEnds.newest(subject);
   if (statement === undefined) return undefined;
   const { user, device } = statement;
-  // Repeating the statement would remove a member who has joined again, and a statement about a device would end all
-  // invites.
+  // A second `pool.end` is skipped if it would have side effects: for a member who has rejoined, it would remove them
+  // again, and for a device, it would cancel all open invites.
   const hasEffect =
     device === undefined ? openPool.members.has(user) : openPool.view().invites.length > 0;
   const kept = [...(openPool.review.keptEnds().get(subject) ?? [])];
   if (hasEffect || kept.length === 0) return undefined;
-  // Statements add up, so the next statement continues with the logs that do not fit into this one.
+  // `pool.end` entries are cumulative, so the logs that do not fit into this one go into the next.
   const logs = kept.slice(0, LOG_ENDS_MAX).map(entryOf);
   return { v: 2, kind: 'pool.end', user, ...(device && { device }), logs };
 }

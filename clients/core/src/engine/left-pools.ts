@@ -16,8 +16,8 @@ import { beginErasing } from './erase-rows.ts';
 import { LEFT_POOL_DELAY_MS, LEFT_POOL_RECHECK_MS } from './limits.ts';
 
 /**
- * Returns the time at which the person left the pool by their own signature. Returns undefined if the person is a
- * member or was removed, or if the chain has forked.
+ * Returns the time at which the person left the pool voluntarily. Returns undefined if the person is still a member or
+ * was removed by somebody else, or if the chain has forked.
  */
 export function leftPoolAtMs({ deps, ref, self, userId, members, isMember }: OpenPool) {
   const chain = deps.chains.pool(ref);
@@ -62,8 +62,8 @@ export class LeftPools {
     for (const openPool of [...engine.openPools.values()]) {
       if (!isErasingDue(openPool)) continue;
       this.#recheck.request();
-      // All open pools are read first, because any of them may offer a file of the pool that was left, or show some of
-      // its whispers.
+      // The entries of all open pools are loaded first, to learn what must not be erased: another pool may offer one of
+      // this pool's files, or show some of its whispers.
       await Promise.all([...engine.openPools.values()].map((it) => it.allEntries()));
       if (this.#scope.isClosed) return;
       const plugins = [...openPool.plugins.values()];

@@ -3,7 +3,7 @@
 /** A refused background request is retried after a pause that grows between these two bounds. */
 export const RETRY_FIRST_MS = 250;
 export const RETRY_MAX_MS = 8_000;
-/** A node can extend the pause before a retry by at most this long. */
+/** The `retryAfterMs` in a node's refusal is capped at this value. */
 export const RETRY_AFTER_MAX_MS = 60_000;
 /** At most this many background requests can wait for a retry. */
 export const RETRIES_WAITING_MAX = 1_000;
@@ -16,8 +16,8 @@ export const NOTICES_MAX = 5;
 export const DEVICE_WARNING_MS = 15 * 24 * 3600 * 1000;
 export const DEVICE_EXPIRY_CHECK_MS = 6 * 3600 * 1000;
 /**
- * A device extends its sign-in only once its keys are this old. After a night, the date has changed in every time zone,
- * and the device cannot be a browser that discards its storage.
+ * A device extends its sign-in only once its keys are this old. A device that still has them after a night is not a
+ * browser that discards its storage, and by then the date has changed in every time zone.
  */
 export const EXTENSION_AGE_MIN_MS = 8 * 3600 * 1000;
 /**
@@ -34,8 +34,8 @@ export const FOLLOW_UP_DELAY_MS = 1_000;
  */
 export const LOG_END_WAIT_MS = 24 * 3600 * 1000;
 /**
- * After LOG_END_WAIT_MS, the waiting device must be online for this long, so that peers that are online can still send
- * the missing records.
+ * When LOG_END_WAIT_MS has passed, the device waits this much longer while online, so that peers get a last chance to
+ * send the missing records.
  */
 export const LOG_END_LAST_WAIT_MS = 30_000;
 /** In a pool of up to this many members, a device reads every member's chain each time it comes online. */
@@ -54,20 +54,20 @@ export const ENTRIES_UNSHOWN = 100;
 export const IN_USE_MS = 20_000;
 /** A pool's changes are batched for this long before the pool checks which connections it needs. */
 export const NEEDS_DELAY_MS = 50;
-/** A pool stays open for this long after each event, so that its plugins can finish work that they have briefly deferred. */
+/** A pool stays open for this long after each event, so that its plugins' short timers fire before it sleeps. */
 export const QUIET_MS = 3_000;
 export const SLEEP_CHECK_MS = 1_000;
 export const DUE_CHECK_MAX_MS = 60_000;
 /**
- * After a start, pools with work due wait this long, so that the page can first draw its initial pool and receive that
- * pool's pushed messages.
+ * After startup, sleeping pools with pending work stay closed for this long, so that the pool on screen can render and
+ * receive its pushed messages first.
  */
 export const FIRST_POOL_ALONE_MS = 1_000;
 export const POOLS_OPENING_MAX = 4;
-/** No further pool opens for due work while this many pools have opened within WOKEN_LATELY_MS. */
+/** Sleeping pools are not woken in the background while this many pools have opened within WOKEN_LATELY_MS. */
 export const WOKEN_LATELY_MAX = 32;
 export const WOKEN_LATELY_MS = 10_000;
-/** A pool that is open for the first time gets this long to receive its first message before further pools compete with it. */
+/** A pool opened for the first time counts as loading until its first message arrives, but at most for this long. */
 export const FIRST_FILL_MS = 3_000;
 export const POOLS_FILLING_MAX = 8;
 export const FILLING_CHECK_MS = 100;

@@ -1,6 +1,6 @@
-// [POOL-15] Tracks how long a device that lacks records of a lost device waits before it ends the lost device's logs.
-// The one-day wait begins when the device first stores part of those logs, because a new phone may get its first record
-// long after the removal.
+// [POOL-15] Before this device ends the logs of a lost device, it waits up to a day for records that it may be missing.
+// This file tracks those waits. A wait begins when this device first stores part of the logs, not at the removal,
+// because a new phone may get its first record long after the removal.
 
 import { decodeCbor, encodeCbor, map, oneOf, uint } from '@rockpool/protocol';
 import { rowKeys } from '../base/store/row-keys.ts';

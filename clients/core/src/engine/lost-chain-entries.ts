@@ -1,6 +1,6 @@
-// Detects that the servers lack chain entries that this device has although no grace period is open, which means that
-// their data was restored from a copy. The device presents the missing entries to the servers, and keeps its own chains
-// whatever they answer.
+// Detects that the servers lack chain entries that this device has. Outside the grace period in which restored servers
+// collect such entries, this means that their data was rolled back to an older copy. The device offers the missing
+// entries to the servers, and keeps its own chains whatever they answer.
 
 import { SerialQueue } from '@rockpool/async/serial-queue';
 import { findDevice, type Ref, toHex } from '@rockpool/protocol';
@@ -14,8 +14,8 @@ import type { EngineContext } from './context.ts';
 import type { Retries, Tried } from './retries.ts';
 
 /**
- * The same chain entries are presented again after this pause. Polling is needed because no frame announces the end of
- * a grace period, or what another node has received.
+ * The missing chain entries are offered to the servers again at this interval. The device must poll, because it is not
+ * told when a grace period ends, or when another node has received the entries.
  */
 const SHOW_PAUSE_MS = 5 * 60_000;
 
@@ -101,9 +101,9 @@ export class LostChainEntries {
   }
 
   /**
-   * [CLI-31] Finds out why the servers do not know this device. They refuse a device whose data they have lost just
-   * like a revoked device, but they still have the chain entry that added a revoked device. Resolves to undefined if
-   * the answer does not tell.
+   * [CLI-31] Finds out whether the servers reject this device because it was revoked, or because they have lost its
+   * data. The error is the same, so the device offers the chain entry that added it, which the servers still have only
+   * in the first case. Resolves to undefined if their answer is inconclusive.
    */
   async whyUnknown(ask: Ask): Promise<WhyUnknown | undefined> {
     const { chains, platform } = this.#engine;
@@ -126,8 +126,8 @@ export class LostChainEntries {
     // These two codes reject the offer without saying that the servers lack the account.
     if (answer.code === 'CHAIN_LATE' || answer.code === 'AUTH_PASSKEY') return 'device';
     if (answer.code !== 'CHAIN_UNKNOWN') return undefined;
-    // Servers drop an account that joins no pool, and only a pool membership can restore an account that they have
-    // lost.
+    // Servers delete a new account that joins no pool. Such an account is gone for good, because restoring an account
+    // requires a pool membership.
     if (isJustMade(chain) && pools.length === 0) return 'account';
     const { clock } = platform;
     if (Math.abs(clock.nowMs() - this.#shownUnknownMs) < SHOW_PAUSE_MS) return 'forgotten';

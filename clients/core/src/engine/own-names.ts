@@ -76,8 +76,8 @@ export class OwnNames {
     await this.#shareProgram(openPool);
     const known = openPool.people.tag(userId);
     if (chosen !== undefined && (known?.name !== chosen.name || known.hue !== chosen.hue)) {
-      // Both the person's action and the node's report open a new pool, so concurrent calls share one write. With two
-      // equal records, a welcome would lack the first.
+      // A new pool is opened both by the person's action and by the node's report of it, so this method can run twice
+      // at once. The calls share one write, because the pool's welcome would omit the first of two equal records.
       const writing =
         this.#profileWrites.get(openPool) ??
         openPool
@@ -136,8 +136,8 @@ export class OwnNames {
   }
 
   /**
-   * Returns the pools to which names are written. The pools with the newest names come first, because an always-on
-   * device gets no updates in pools that it does not keep.
+   * Returns the pools to which names are written, starting with those most likely to have the person's current name.
+   * Pools that always-on devices do not keep come last, because such a device gets no updates there.
    */
   writtenPools(): readonly PoolInstance[] {
     const rank = ({ isOwn, values }: PoolInstance): number => (isOwn ? 1 : values.isKept ? 0 : 2);

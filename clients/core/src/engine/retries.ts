@@ -15,7 +15,7 @@ import {
   RETRY_MAX_MS,
 } from './limits.ts';
 
-/** The cluster's Raft groups are applied independently, so a node can name a pool or user whose chain it does not have yet. */
+/** A node applies its Raft groups independently, so it may list a pool or user and yet refuse to serve that chain. */
 const LAGGING: readonly ErrorCode[] = ['CHAIN_UNKNOWN', 'CHAIN_STALE'];
 
 /** The outcome of one attempt is undefined if nothing remains to be done. */

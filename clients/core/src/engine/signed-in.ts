@@ -201,7 +201,7 @@ export class SignedIn implements SignIn {
     return true;
   }
 
-  /** Waits until the person's list of pools is shown, and resolves to `refs` in the order of that list. */
+  /** Waits until the person's saved list of pools is fetched and shown, and then sorts `refs` in that list's order. */
   async inListOrder(refs: readonly Ref[]): Promise<readonly Ref[]> {
     await this.personKeys.listFetched;
     this.#engine.publishNow();
@@ -252,7 +252,7 @@ export class SignedIn implements SignIn {
       await openPool.close();
       throw new Error('this device was signed out while the pool opened');
     }
-    // The device may have stopped before its features followed a deletion.
+    // The last run may have stopped before the features had cleaned up after a deleted message, so they are told again.
     void openPool.allEntries().then(() => engine.onDeleted());
     this.followUp.runSoon();
     const slept = engine.pools.get(openPool.id)?.summary;
@@ -275,7 +275,7 @@ export class SignedIn implements SignIn {
     const engine = this.#engine;
     if (openPool.isMember !== slept.isMember) engine.onPoolsChanged();
     if (openPool.isPassive || !engine.session.online) return;
-    // The engine does this work on each new connection, but only for the pools that are open at that moment.
+    // These two steps run for all open pools whenever the engine connects to a node, so a sleeping pool missed them.
     const work = openPool.onServerTime().then(() => engine.names.shareDeviceIn(openPool));
     logOf(engine.platform, 'engine').spawn(work, 'A pool that woke was not brought up to date.');
   }
@@ -304,7 +304,7 @@ export class SignedIn implements SignIn {
     for (const plugin of engine.features.plugins()) plugin.onValuesChanged?.(section, keys, from);
     for (const pool of engine.pools.values()) {
       if (!pool.values.isAmong(section, keys)) continue;
-      // The name in the person's list of pools matters only while the pool's own name has not arrived.
+      // The 'pool' section has a fallback name for the pool, so a change wakes the pool only if its name is unknown.
       if (section !== 'pool' || pool.name === undefined) this.sleep.outdate(pool.id);
       engine.openPools.get(pool.id)?.valuesChanged();
       if (section === 'keep' && engine.platform.deviceKind === 'anchor') this.#onKeptChanged(pool);

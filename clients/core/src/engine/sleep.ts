@@ -1,5 +1,5 @@
-// Closes idle pools, and opens them again when they are shown, have updates or have work due
-// (docs/internals/sleeping-pools.md).
+// Closes idle pools, and opens them again when they are shown or become due. A pool is due when it has updates or
+// pending work (docs/internals/sleeping-pools.md).
 
 import { type Bytes, type Ref, toHex } from '@rockpool/protocol';
 import type { Scope } from '../base/scope.ts';
@@ -81,12 +81,12 @@ export class Sleep implements PoolSleep {
   }
 
   /**
-   * Lists a pool that is new on this device as asleep with work due. The summary is stored, so that the next start need
-   * not open the pool first.
+   * Adds a pool that this device has never opened as a sleeping pool, and queues it for opening. Its summary is stored,
+   * so that the next start can list the pool without opening it.
    */
   addUnopened(ref: Ref, device: Bytes, role: 'member' | 'owner'): void {
     const id = toHex(ref[1]);
-    // The memo records the role, because with a different role the pool would request its mailbox ticket again.
+    // The mailbox client requests a new access ticket if the role differs from the one in the summary, so it is set.
     const memos = { mailbox: { cursor: undefined, role } };
     const summary = { ...unopenedSummary(this.#engine.chains, ref, device, role), memos };
     void this.#deps.putToSleep(ref, summary);
@@ -154,7 +154,10 @@ export class Sleep implements PoolSleep {
     this.#keep(id, QUIET_MS);
   }
 
-  /** Unless the platform names its first pool, shown pools have no stored summary, so that the next start opens them first. */
+  /**
+   * Opens a pool that has come on screen, and deletes its stored summary so that the next start opens it early. The
+   * summary is saved again only on a platform that sets `firstScreen`, which says which pool to open first.
+   */
   onShown(id: Id): void {
     this.#rows.remove(id);
     this.outdate(id);
@@ -223,7 +226,7 @@ export class Sleep implements PoolSleep {
     return all.filter(({ id, isOwn }) => !isOwn && !this.#deps.connected.isShown(id));
   }
 
-  /** Returns the shown pools for which a summary is saved. */
+  /** Returns the pools on screen if their summaries are to be saved, which is only on platforms with `firstScreen`. */
   #shown(): readonly PoolInstance[] {
     const { openPools, platform } = this.#engine;
     const all = platform.firstScreen ? [...openPools.values()] : [];
@@ -262,7 +265,10 @@ export class Sleep implements PoolSleep {
     return openPool.hasWork || isErasingDue(openPool) || isFollowUpDue(engine, openPool);
   }
 
-  /** The summary is saved as due, because an open pool may begin work without writing a row. */
+  /**
+   * Saves a summary that makes the next start open the pool. An open pool may begin work without writing a row, and
+   * that work would be forgotten if the engine stopped.
+   */
   #saveWhileOpen(openPool: PoolInstance): void {
     if (!this.#rows.has(openPool.id))
       this.#rows.save(openPool.id, { ...summarize(openPool, false), dueMs: 0 });
@@ -272,7 +278,7 @@ export class Sleep implements PoolSleep {
     const { id, ref } = openPool;
     this.#engine.mesh.disconnect(id);
     const made = summarize(openPool, this.#deps.connected.isLacking(openPool));
-    // A passive pool has not done the work that was due when it opened, so the earlier due time is kept.
+    // A passive pool was opened only for reading and has not done its pending work, so it keeps its earlier due time.
     const beforeMs = (openPool.isPassive && this.#opened.get(openPool)?.slept?.dueMs) || Infinity;
     const closed = this.#deps.putToSleep(ref, { ...made, dueMs: Math.min(made.dueMs, beforeMs) });
     const { pools } = this.#engine;

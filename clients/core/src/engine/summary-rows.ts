@@ -13,16 +13,16 @@ const RECORD_ROW = /^(record|loose|erasing)/;
 export class SummaryRows {
   readonly #engine: EngineContext;
   readonly #stored = new Map<Id, Summary>();
-  /** The set has the pools whose stored summary has lost its `screen`. */
+  /** The pools whose summary must be saved again, because `markDue` has dropped its `screen` snapshot. */
   readonly #outdated = new Set<Id>();
-  /** For each pool id, the map has the pool's newest batch with records until that batch is written. */
+  /** Maps a pool's id to its latest unfinished write of records. */
   readonly #writing = new Map<Id, Promise<void>>();
 
   constructor(engine: EngineContext, onWritten: (pool: Id, isRecord: boolean) => void) {
     this.#engine = engine;
     if (!engine.platform.poolsSleep) return;
     engine.writer.onPut = (key, written) => {
-      // A new chain entry may end this person's membership, so the pool becomes due.
+      // A new chain entry may end this person's membership, so the pool must be opened to process it.
       const [, linked] = CHAIN_ROW.exec(key) ?? [];
       if (linked !== undefined) this.markDue(linked);
       const [, name = '', id = ''] = POOL_ROW.exec(key) ?? [];
@@ -71,8 +71,8 @@ export class SummaryRows {
   }
 
   /**
-   * Marks the pool's summary as due and drops its `screen`, because the cause may hide messages, as a blocked person or
-   * a time limit does.
+   * Marks the stored summary so that the pool is opened soon. Also drops `screen`, the snapshot shown at startup,
+   * because the change may hide messages in it, for example by blocking a person or setting a time limit.
    */
   markDue(id: Id): void {
     const summary = this.#stored.get(id);

@@ -17,11 +17,11 @@ interface Components {
   readonly signedIn: SignedIn | undefined;
 }
 
-/** `seesPeers` resolves when the newest socket watches its pools and the relays are known. */
+/** `seesPeers` resolves when the current socket has subscribed to the device's pools and the TURN servers are known. */
 export function watchNetwork(engine: Components, seesPeers: () => Promise<unknown>) {
   const stop = engine.platform.network.watch(() => {
     engine.relayQuota.check();
-    // [HUB-6] A node refuses the signals of a new socket until that socket watches the pool.
+    // [HUB-6] The mesh waits, because a node refuses signaling from a new socket until it has subscribed to the pool.
     const ready = engine.session.networkChanged().then(seesPeers);
     void ready.then(() => engine.mesh.networkChanged());
   });
@@ -35,7 +35,8 @@ export function watchVisibility(engine: Components, publisher: Publisher) {
     for (const openPool of engine.openPools.values()) openPool.onVisibilityChanged();
     if (visibility.isHidden()) engine.signedIn?.mailbox.scheduler.hurry();
     engine.signedIn?.sleep.saveSummaries();
-    // A message that has just been confirmed gets no push, so the client must hear of it while the page still runs.
+    // No push is sent for a message whose receipt this device has just confirmed. So the UI must learn of that message
+    // now, before the system stops the hidden page.
     publisher.publishNow();
   });
   return { stop: () => unwatch?.() };

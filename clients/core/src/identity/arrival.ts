@@ -29,7 +29,7 @@ export type ArrivalSecret =
   /** This kind stands for an invite to a pool of which the person is already a member. */
   | { readonly kind: 'member'; readonly poolId: string }
   | { readonly kind: 'newDevice'; readonly link: PairingLink }
-  /** A command prints this kind of link for a change that needs a passkey. `deviceId` is the device to remove. */
+  /** The CLI prints this link when a change needs a passkey, and so a browser. `deviceId` is the device to remove. */
   | { readonly kind: 'account'; readonly deviceId?: string }
   | Broken;
 

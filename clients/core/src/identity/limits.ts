@@ -1,6 +1,6 @@
 // Defines the limits of the identity layer. Each name ends with its unit.
 
-/** [USR-23] New keys count as a renewal if the keys that add them expire within this time. */
+/** [USR-23] If a device adds new keys within this time of its expiry, they count as its renewal, not a new device. */
 export const DEVICE_RENEWAL_MS = 30 * 24 * 3600 * 1000;
 
 /** The node has this long to confirm that this device has left the pairing. */

@@ -8,8 +8,8 @@ const CHARS_MAX = 8_192;
 /** Matches the line breaks that mail inserts (RFC 2045 section 6.7), and invisible characters. */
 const LINE_BREAKS = /=?\s+|[\u00ad\u200b-\u200f\u2060\ufeff]/g;
 /**
- * Markdown puts `_` around links, but a secret may also end with `_` or `-`. The secret is therefore tried both with
- * and without such trailing characters.
+ * Markdown emphasis can leave `_` after a link, but a secret may itself end with `_` or `-`. The secret is therefore
+ * tried as it is, and with up to this many such characters removed.
  */
 const TRAILING_MARKS_MAX = 2;
 

@@ -75,7 +75,8 @@ function isFinal(submitted: Submitted): submitted is Exclude<Submitted, { ok: tr
 }
 
 /**
- * The name of the keys is stored before they are submitted, so that the next try reuses keys that may be in the chain already.
+ * Creates the new keys, and returns their name in the key store. The name is stored at once, so that a retry reuses the
+ * same keys, which an interrupted attempt may already have added to the chain.
  */
 async function newKeys({ platform, writer }: AccountContext): Promise<string> {
   const row: Bytes | undefined = await platform.store.get(rowKeys.renewal);

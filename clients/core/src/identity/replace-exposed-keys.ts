@@ -1,5 +1,5 @@
-// Gives this device new keys if somebody may have a copy of the current keys, or if they are certified for another kind
-// of device. The former keys then sign the chain entry that revokes them.
+// Gives this device new keys if somebody may have a copy of the current ones, or if the device has become, or stopped
+// being, an always-on device. The former keys then sign the chain entry that revokes them.
 
 import {
   type Bytes,
@@ -27,7 +27,7 @@ export interface ExposedKeysDeps extends AccountContext {
 const formerSchema = map({ v: oneOf(1), keys: text(64), device: bytes(32) });
 const ROW_BYTES_MAX = 256;
 
-/** Any step that fails because the device is offline is done by the next call. */
+/** If the device goes offline midway, the next call finishes the replacement. */
 export async function replaceExposedKeys(deps: ExposedKeysDeps): Promise<void> {
   const { platform, session, writer } = deps;
   if (!session.online || isTemporaryDevice(deps)) return;
@@ -41,7 +41,7 @@ export async function replaceExposedKeys(deps: ExposedKeysDeps): Promise<void> {
   const renewed = await renewDevice(deps, account);
   if (renewed === 'offline' || !renewed.ok) return;
   const { keys, device } = account;
-  // The former keys are recorded first, so that closing the tab does not leave them valid.
+  // The former keys are noted for revocation first, so that the next run revokes them if the tab is closed here.
   await writer.put(rowKeys.formerKeys, encodeCbor({ v: 1, keys, device }));
   await retireKeys(deps, account);
   await deps.replaceDevice(renewed.value);

@@ -24,7 +24,7 @@ export async function retireKeys(
   retired: Keys,
 ): Promise<void> {
   const before = await loadRetiredKeys(platform.store);
-  // The names are equal if an earlier run was stopped right after this function.
+  // An interrupted earlier run may already have retired the same keys, which must not be deleted then.
   if (before !== undefined && before.keys !== retired.keys) await platform.keys.remove(before.keys);
   const row = encodeCbor({ v: 1, keys: retired.keys, device: retired.device });
   await writer.put(rowKeys.retiredKeys, row);

@@ -22,8 +22,8 @@ export function expiryOf(chains: Pick<Chains, 'user'>, { user, device, expiry }:
 }
 
 /**
- * A node has to confirm that the sign-in has expired. This device's clock may be wrong, and its copy of the chain may
- * lack an extension if the answer was lost or the store was restored from a backup.
+ * Returns true only if a node confirms that the sign-in has expired. This device cannot tell alone: its clock may be
+ * wrong, and its copy of the chain may lack an extension after a lost response or a restore from a backup.
  */
 export async function hasExpired(platform: Platform, device: SessionDevice, expiry: number) {
   if (expiry > platform.clock.nowMs()) return false;

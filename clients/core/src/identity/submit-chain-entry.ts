@@ -20,7 +20,7 @@ import { newestState, type PoolChain } from './chains/stored-chain.ts';
 import type { AccountContext } from './context.ts';
 
 const TRIES_MAX = 4;
-/** CHAIN_LEVEL is temporary, because the cluster version rises once the last node of an upgrade is back. */
+/** The refusals worth a retry. CHAIN_LEVEL (cluster version too low) ends once a rolling upgrade has finished. */
 const RETRIED: readonly Refusal['code'][] = ['CHAIN_CONFLICT', 'CHAIN_STALE', 'CHAIN_LEVEL'];
 
 export type Submitted = Result<undefined> | 'offline';

@@ -54,7 +54,7 @@ export class Cipher {
     return new Cipher(this.#platform, this.#id, this.#derive('whisper', whisperKey));
   }
 
-  /** `isPadded` is false for a whole block, whose length reveals nothing. */
+  /** Pass false for `isPadded` when encrypting a full block of a file, because all those have the same length. */
   async encrypt(place: Place, parts: readonly Bytes[], isPadded = true): Promise<Bytes> {
     const length = parts.reduce((sum, part) => sum + part.length, LENGTH_BYTES);
     const plain = new Uint8Array(isPadded ? paddedLength(length) : length);
@@ -74,7 +74,10 @@ export class Cipher {
     return plain.subarray(LENGTH_BYTES, new DataView(plain.buffer).getUint32(0));
   }
 
-  /** The nonce depends only on the label (a synthetic IV, as in RFC 5297), so a stream keeps its name. */
+  /**
+   * Encrypts a label into a stream's name. The nonce is derived from the label (a synthetic IV, as in RFC 5297), so the
+   * same label always gives the same name.
+   */
   async nameOf(label: Label): Promise<Bytes> {
     const plain = encodeCbor(label);
     const nonce = this.#derive('nonce', plain).subarray(0, NONCE_BYTES);

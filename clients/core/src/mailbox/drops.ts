@@ -49,7 +49,8 @@ export class DueDrops {
   /** Handles a new record of any kind. Returns whether the record has made a drop due. */
   onRecord(record: StoredRecord): boolean {
     const isOwn = deviceOf(record.logKey) === this.#openPool.deviceId;
-    // Routine records are limited, because there may be thousands of them and an overflow of the list drops all mail.
+    // Retractions that are only housekeeping (FLAG_ROUTINE) may fill at most half of the list. There can be thousands,
+    // and if the list overflows, all mail is dropped.
     const isRoutine = ((record.header.flags ?? 0) & FLAG_ROUTINE) !== 0;
     if (isRoutine && (!isOwn || this.#due.length >= DUE_DROPS_MAX / 2)) return false;
     const due = dueAfter(record, isOwn ? 1 : 0);
@@ -95,8 +96,8 @@ export class Drops extends DueDrops {
   }
 
   /**
-   * Clearing a whiteboard must not make the list overflow, because that would drop undelivered mail. Only the backup is
-   * cleaned in that case.
+   * Ignores bulk deletions, such as clearing a whiteboard, once the list of pending drops is half full, because an
+   * overflow would drop undelivered mail. Those records are then removed only from the backup.
    */
   override onRecord(record: StoredRecord): boolean {
     const isBulk = ((record.header.flags ?? 0) & FLAG_BULK) !== 0;
@@ -110,8 +111,8 @@ export class Drops extends DueDrops {
     if (due.length === 0) return false;
     const slices: Slice[] = [];
     for (const it of due) {
-      // Each account drops its own items. Only the owner who made the deletion also drops the items of other accounts,
-      // which may be offline for a long time.
+      // Each account drops the items that it uploaded. An owner who made the deletion also drops other accounts' items,
+      // because those accounts may stay offline for a long time.
       const mayDrop = ({ stream }: Slice) =>
         (it.isOwn && this.#openPool.isOwner) || toHex(stream.account) === this.#openPool.userId;
       slices.push(...(await this.#slicesFor(it)).filter(mayDrop));
@@ -131,8 +132,8 @@ export class Drops extends DueDrops {
     if (of !== undefined) return this.#slicesWith(of);
     if (what === 'all')
       return [...namespace.ofKind('records'), ...namespace.ofKind('file')].map(allItemsOf);
-    // Unless the earlier logs are dropped, the mailbox keeps listing the moved records at positions where other devices
-    // have different records.
+    // This device has moved its records out of a forked log. That log's streams are dropped, because they conflict with
+    // the records that other devices have at the same positions.
     const earlier = index
       .logKeys()
       .filter((key) => needs.isOwn(key) && !this.#openPool.logs.ownKeys.includes(key));

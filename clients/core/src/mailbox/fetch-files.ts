@@ -1,6 +1,6 @@
-// [BOX-17] Downloads from the namespace the blocks that this device is waiting for and that no connected device sends
-// quickly. [BOX-19] If this device has the file from another pool, it downloads only a sample of blocks, which proves
-// that the sender has the file too.
+// [BOX-17] Downloads file blocks from the mailbox or the backup, if no connected device sends them quickly enough.
+// [BOX-19] If this device already has the file from another pool, it downloads only a few sample blocks, as proof that
+// the sender has the file and not just its hash.
 
 import { BLOCK_BYTES, type Bytes, leafInput } from '@rockpool/protocol';
 import { mergeRanges, type Range } from '@rockpool/protocol/mailbox';
@@ -44,7 +44,7 @@ export class FileFetcher {
   readonly #inFlight = new Set<string>();
   /** Maps an entry id to the valid blocks of a sample that is not complete yet. */
   readonly #sampled = new Map<string, Set<number>>();
-  /** The set has the streams in which `hasNewPointer` last saw a pointer, each as `STREAM/VERSION`. */
+  /** The streams with a pointer (a note that the file is in the backup) at the last check, as `STREAM/VERSION`. */
   #pointers = new Set<string>();
 
   constructor(openPool: OpenPool, namespace: Namespace, index: StreamIndex, offers: Offers) {
@@ -56,8 +56,8 @@ export class FileFetcher {
   }
 
   /**
-   * Returns, for this device's status, the tags of the recent files that the device has and of the files that it is
-   * waiting for, newest first.
+   * Returns the file lists for the status that this device publishes in the mailbox: the recent files that it has, and
+   * those that it wants. Files are given by their tags (short hashes), newest first.
    */
   tags(backup: BackupRoute): Pick<OwnStatusFields, 'has' | 'wants' | 'lacksBackup'> {
     const openPool = this.#openPool;
@@ -79,7 +79,7 @@ export class FileFetcher {
     };
   }
 
-  /** [BOX-24] Returns whether, since the last call, the mailbox has got a pointer to a file that this device lacks. */
+  /** [BOX-24] Returns whether the mailbox has a new pointer, which says that a missing file is in the backup. */
   hasNewPointer(): boolean {
     const before = this.#pointers;
     const pointers = this.#listedAndLacking().flatMap((offer) =>
@@ -159,8 +159,7 @@ export class FileFetcher {
   #nextSlices(): readonly FileSlice[] {
     const offers = this.#listedAndLacking();
     const { exchange } = this.#openPool.deps.swarm;
-    // Among the files that peers are also sending, the download from the mailbox starts with the file that the peers
-    // would send last.
+    // If peers are also sending some of the files, the one that they would send last is downloaded first.
     const inOrder = offers
       .map((offer) => ({ offer, turn: exchange.turnOf(offer.file.id) ?? Number.MAX_SAFE_INTEGER }))
       .sort((a, b) => b.turn - a.turn || a.offer.file.size - b.offer.file.size);
@@ -245,7 +244,8 @@ export class FileFetcher {
     if (this.#missingOfSample(entry.id, file).length > 0) return true;
     this.#sampled.delete(entry.id);
     swarm.exchange.serveProven(file.id, audiences);
-    // The block counts as failed if the file is still not served, or its sample would be downloaded for ever.
+    // If the complete sample has not made the file available in this pool, the block is reported as invalid. Otherwise
+    // the sample would be downloaded again and again.
     return this.#openPool.files.hasCome(entry.id);
   }
 }

@@ -41,8 +41,8 @@ interface Asked {
 
 export class RecordFetcher {
   /**
-   * Keeps the stored records that contradict the mailbox's records, by log key. The authors of these records must be
-   * shown them.
+   * This device's records that differ from the mailbox's record at the same position, by log key. They go into this
+   * device's status, so that their authors notice that their logs have forked.
    */
   readonly contradicting = new Map<string, StoredRecord>();
   readonly #openPool: OpenPool;
@@ -64,9 +64,9 @@ export class RecordFetcher {
   }
 
   /**
-   * [BOX-14] A device restored from a backup may have written as many new records as it lost, so the newest record is
-   * compared instead of the length. The first request of `fetch` is sent meanwhile, which saves a round trip.
-   * `readingEnds` resolves when the namespace has prefetched the ends of the streams.
+   * [BOX-14] Compares this device's logs with their copies on the server, to notice records lost in a restore of its
+   * disk. Lengths could match by chance, so the newest record is compared. To save a round trip, the first request of
+   * `fetch` is sent meanwhile. `readingEnds` resolves when the namespace has prefetched the streams' last items.
    */
   async compareOwnLogs(
     wasCompared = (_: Stream) => false,
@@ -111,7 +111,7 @@ export class RecordFetcher {
     return this.#nextSlices().length > 0;
   }
 
-  /** Resolves with false if some records must be tried again once the chains have grown. */
+  /** Resolves with false if some records cannot be verified until this device has fetched newer chain entries. */
   async fetch(): Promise<boolean> {
     for (const id of this.#asked.keys()) {
       if (this.#unverified.has(id) || !this.#namespace.streams.has(id)) this.#asked.delete(id);
@@ -126,7 +126,7 @@ export class RecordFetcher {
     ) {
       const answers = await reading;
       const opened = await Promise.all(answers.map((answer) => this.#applyAnswer(answer)));
-      // Second logs come first, because their rules, retractions and relations say how to read the other logs.
+      // Second logs go first, because their settings, deletions and edits affect how messages are shown.
       const isSecond = ([, [first]]: (typeof opened)[number]) =>
         Number(first && isOfSecondLog(first.record));
       for (const [slice, records] of opened.sort((a, b) => isSecond(b) - isSecond(a))) {
@@ -163,10 +163,7 @@ export class RecordFetcher {
     );
   }
 
-  /**
-   * Returns the logs with missing records that the mailbox lists, but did not return or returned in a form that does
-   * not decrypt.
-   */
+  /** Returns the logs for which the mailbox lists needed records, but has not returned them in a form that decrypts. */
   failedLogs(): readonly string[] {
     const hasFailed = ({ stream }: Source, logKey: string) => {
       const { failed } = this.#asked.get(stream.id) ?? {};
@@ -266,8 +263,8 @@ export class RecordFetcher {
   }
 
   /**
-   * The uploader's chain is refreshed, because an unknown device most likely is a device that the uploader added while
-   * this device was offline.
+   * If a log belongs to an unknown device, refreshes the chain of the account that uploaded it. Most likely that person
+   * added the device while this device was offline.
    */
   async #readAuthors(slices: readonly LogSlice[]): Promise<void> {
     const { members, deps, ref } = this.#openPool;
@@ -285,8 +282,7 @@ export class RecordFetcher {
     const { slice, items, isComplete } = answer;
     const { records, ranges } = await this.#open(answer);
     const [from, to] = slice.range;
-    // If no item of an answer decrypts, the whole slice counts as answered, so that junk cannot keep this device
-    // asking.
+    // If no item decrypts, the whole slice is marked as failed, so that invalid items cannot cause endless requests.
     const answered: Range = [
       from,
       isComplete || ranges.length === 0 ? to : Math.min(to, Math.max(...items.map((it) => it.to))),
@@ -330,8 +326,8 @@ export class RecordFetcher {
       if (stored && this.contradicting.size < STATUS_FAULTS_MAX)
         this.contradicting.set(stored.logKey, stored);
     }
-    // [CLI-21] A body that its author has omitted will never arrive, and must not delay the receipts for later
-    // messages.
+    // [CLI-21] If the author uploaded a record without its body, the body will never arrive. Waiting for it would hold
+    // up the delivery receipts for later messages.
     if (layer !== 'whole' || !isFromAuthor(logKey)) return;
     const bare = all
       .filter(({ body }) => body === undefined)

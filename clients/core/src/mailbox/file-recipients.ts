@@ -7,7 +7,7 @@ import type { Needs } from './needs.ts';
 import { isRecent, type OfferedFile } from './offers.ts';
 import type { Statuses } from './statuses.ts';
 
-/** Each recipient is a list of devices (hex). */
+/** Each recipient is a list of device ids (hex), and counts as having a file if any of those devices has it. */
 type Recipients = readonly (readonly string[])[];
 
 interface Deps {
@@ -22,7 +22,10 @@ export class FileRecipients {
   readonly #recipients = new Map<string | undefined, Recipients>();
   readonly #isAway = new Map<string, boolean>();
 
-  /** For each device whose status is too full to name older offers, keeps the time of the oldest offer that the status names. */
+  /**
+   * A device's status in the mailbox lists only its newest STATUS_FILES_MAX files. For each device whose list is full,
+   * this has the time of the oldest file in it.
+   */
   readonly #cutMs = new Map<string, number>();
 
   constructor(deps: Deps, offers: readonly OfferedFile[]) {
@@ -45,21 +48,24 @@ export class FileRecipients {
     const isInStatus = (device: string) => this.#deps.statuses.all.get(device)?.has.has(tagHex);
     if ('recipients' in entry) {
       const named = entry.recipients();
-      // `anybody` becomes one recipient without devices, which always counts as offline.
+      // `anybody` becomes one recipient without devices. It counts as offline, so the file is always uploaded.
       return named === 'anybody' ? [[]] : named.flatMap((it) => (isInStatus(it) ? [] : [[it]]));
     }
     const to = entry.whisperTo?.userId;
     const all = this.#recipients.get(to) ?? this.#list(to);
     this.#recipients.set(to, all);
-    // A device whose status is full is assumed to have the older files, because it would list the missing files as
-    // wanted.
+    // A file that is too old to fit in a device's list of the files that it has is assumed to be on that device. If it
+    // were missing, the device would list it as wanted.
     const isCut = (device: string) => entry.timeMs <= (this.#cutMs.get(device) ?? -Infinity);
     const hasIt = (device: string) =>
       isInStatus(device) || isCut(device) || entry.transfer.holders?.includes(device);
     return all.filter((devices) => !devices.some(hasIt));
   }
 
-  /** Besides each person, each device with a status is a recipient of its own. In "My devices", every device is a recipient. */
+  /**
+   * Returns one recipient for each person, plus one for each device that has published a status in the mailbox. In "My
+   * devices", every device is a recipient.
+   */
   #list(whisperTo: string | undefined): Recipients {
     const { openPool, statuses, needs } = this.#deps;
     const isRecipient = (user: string) =>

@@ -1,6 +1,6 @@
-// [BOX-24] Declares what the backup and the mailbox ask each other, so that a file is uploaded only once: to the backup
-// if the backup accepts it, and otherwise to the mailbox. For a file in the backup, the mailbox gets only a pointer,
-// which is needed because only the mailbox wakes devices.
+// [BOX-24] Declares how the code for the backup and for the mailbox coordinate, so that a file is uploaded only once:
+// to the backup if possible, and otherwise to the mailbox. Only the mailbox can wake devices, so for a file in the
+// backup it gets a "pointer": a small item that tells recipients to look in the backup.
 
 import { type Range, rangesWithout } from '@rockpool/protocol/mailbox';
 import type { Id } from '../view/entries.ts';
@@ -20,9 +20,9 @@ export interface BackupRoute {
   stateOf(offer: OfferedFile): BackupState;
   /** Returns the blocks of the file that the backup lists. */
   blocksOf(offer: OfferedFile): readonly Range[];
-  /** Returns whether waiting for an `unknown` state to resolve would put the file's delivery at risk. */
+  /** Returns whether the file should go to the mailbox at once, because the backup may not be read in time. */
   isTooSlowFor(offer: OfferedFile): boolean;
-  /** [BOX-25] This is true if this device cannot download from the backup, and no other member's sync run would change that. */
+  /** [BOX-25] This is true if this device cannot download from the backup, and waiting for others would not help. */
   readonly isUnreadable: boolean;
   /** This is called when somebody is waiting for a file whose state is `due`. */
   uploadSoon(): void;
@@ -40,7 +40,7 @@ export interface MailRoute {
   onBackupChanged(hasUploaded: boolean): void;
 }
 
-/** The pointer is the item after the file's last block, so it expires and is dropped like a block. */
+/** Returns the position of a file's pointer: right after its last block, so it expires and is dropped like a block. */
 export function pointerOf({ file }: OfferedFile): Range {
   return [file.blocks, file.blocks + 1];
 }

@@ -40,7 +40,7 @@ const tag = bytes(TAG_BYTES);
 const content = bytesUpTo(MAILBOX_ITEM_BYTES_MAX, 1);
 const signature = bytes(64);
 
-/** [BOX-6] */
+/** [BOX-6] The signed description of a mailbox key: who created it, when, and which revocations the creator knew. */
 export const statementSchema = map(
   {
     v,
@@ -95,7 +95,7 @@ export type Layer = Exclude<Label[0], 'file'>;
 
 export const recordsSchema = array(wireRecordSchema, MAILBOX_ITEM_SPAN_MAX, 1);
 
-/** [BOX-15] A device that has no key yet omits `sealed`. */
+/** [BOX-15] `lacks` names the keys that the device needs. `sealed` is its encrypted status, if it has a key. */
 export const statusItemSchema = map(
   { v, lacks: array(shortId, STATUS_FAULTS_MAX) },
   { sealed: tuple(shortId, content) },
@@ -106,7 +106,7 @@ export const statusSchema = map(
     v,
     pool: id,
     ms: uint(),
-    /** Each log is [tag, length, truncated id of the newest record, length up to the first awaited body]. */
+    /** Each log is [tag, length, truncated id of the newest record, seq of the first record still lacking its body]. */
     logs: array(tuple(tag, uint(), tag, uint()), STATUS_LOGS_MAX),
     failed: array(tag, STATUS_FAULTS_MAX),
     contradicting: array(bytesUpTo(RECORD_HEADER_BYTES_MAX + 64), STATUS_FAULTS_MAX),
@@ -114,7 +114,7 @@ export const statusSchema = map(
     wants: array(tag, STATUS_FILES_MAX),
   },
   {
-    /** [BOX-25] The flag means that the wanted files must come through the mailbox. */
+    /** [BOX-25] Is set if the device cannot read the backup, so the files in `wants` must come through the mailbox. */
     lacksBackup: oneOf(1),
   },
 );

@@ -48,7 +48,7 @@ export class FreshChains {
 
 const reading = new WeakMap<Chains, Map<string, ReturnType<Chains['refreshUser']>>>();
 
-/** Refreshes of one chain are queued, so fifty pools that need the same chain at once share a single refresh. */
+/** Concurrent callers share one refresh. Otherwise each of the user's pools would queue one of its own. */
 function readUser(chains: Chains, user: Ref) {
   const [all, id] = [reading.get(chains) ?? new Map(), toHex(user[1])];
   const read: ReturnType<Chains['refreshUser']> =

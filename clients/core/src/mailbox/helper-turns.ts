@@ -1,5 +1,5 @@
-// [BOX-26] Orders the devices that could upload another device's file. The devices try one after another, because
-// otherwise each would store a copy.
+// [BOX-26] Decides when this device uploads a file that other devices could upload too. The devices take turns, because
+// otherwise each would upload its own copy.
 
 import type { OpenPool } from '../pool/open-pool.ts';
 import type { Id } from '../view/entries.ts';

@@ -41,16 +41,16 @@ export interface Key {
   /** This is set once a signature of the statement has been verified. */
   sig?: Bytes;
   /**
-   * Keeps the signature and this device's wrapped keys that have not been tried yet, by stream id. Streams are kept
-   * apart because anybody can copy a statement and put junk beside it.
+   * The signature, and the keys wrapped for this device, that are yet to be checked, by stream id. They are kept per
+   * stream, because any member can upload a copy of the statement with a forged signature or wrapped key.
    */
   readonly untried: Map<
     string,
     { readonly sig: Bytes; readonly grants: readonly (readonly [Holder, Bytes])[] }
   >;
   /**
-   * [PER-12] The set has this key wrapped under newer keys. Each element is the newer key's id followed by the masked
-   * secret, in hex.
+   * [PER-12] Copies of this key that are encrypted with newer keys. Each element is the newer key's id followed by the
+   * encrypted secret, in hex.
    */
   readonly links: Set<string>;
   secret?: Bytes;
@@ -60,8 +60,8 @@ export interface Key {
 export type OpenKey = Key & { readonly secret: Bytes; readonly cipher: Cipher };
 
 /**
- * A holder is this device with its current or former keys, or one of the person's key pairs. For a key pair, `device`
- * is the pair's id.
+ * A private key with which this device can unwrap mailbox keys: its current or former device keys, or one of the
+ * account's person keys. For a person key, `device` is the id of that key.
  */
 interface Holder {
   readonly device: Bytes;
@@ -139,7 +139,7 @@ export class KeyReader {
     return changed.length > 0;
   }
 
-  /** Returns whether the key is known never to be wrapped for this person, so that reading its streams again is useless. */
+  /** Returns whether the key protects history that is hidden from this person, so it will never be wrapped for them. */
   protected isHidden(_key: KeyStatement): boolean {
     return false;
   }
@@ -224,7 +224,7 @@ export class KeyReader {
     }
   }
 
-  /** Returns the newer keys that this device has unwrapped and that really unwrap the given key. */
+  /** Returns each available newer key that decrypts the given key, together with the decrypted and verified secret. */
   protected linksOf({ id, links, statement }: Key) {
     return [...links].flatMap((link) => {
       const bytes = fromHex(link) ?? id;
@@ -261,7 +261,7 @@ export function shortHex(bytes: Bytes): string {
   return toHex(bytes.subarray(0, SHORT_ID_BYTES));
 }
 
-/** The id covers the whole statement, so nobody can pass a key off under other conditions. */
+/** A key's id is the hash of its whole statement, so nobody can attach another creator or audience to the same id. */
 export function idOf(statement: Bytes): Bytes {
   return taggedHash('mailboxkey', statement).slice(0, SHORT_ID_BYTES);
 }

@@ -1,5 +1,6 @@
-// [BOX-6] to [BOX-9] Decides from the chains and the pool's rules whether a key may be used to encrypt, and who may get
-// it. An instance is a snapshot, which is replaced when a chain or a rule changes.
+// [BOX-6] to [BOX-9] Decides whether a mailbox key may be used to encrypt, and who may get it. A "late" member is one
+// from whom earlier messages are hidden. A key's `before` is a seq of the pool's chain: late members get the key only
+// if they joined before it. An instance is a snapshot, and is replaced when a chain or a setting changes.
 
 import {
   type Bytes,
@@ -19,8 +20,8 @@ import { type KeyStatement, SHORT_ID_BYTES } from './forms.ts';
 export const FOR_ALL = Number.POSITIVE_INFINITY;
 
 /**
- * [PER-8] This dummy revocation marks a key that may be wrapped for person keys. Keys stored by releases up to 0.3.0
- * lack the marker. No member has the marker's id.
+ * [PER-8] A dummy first entry in a key's list of revocations, with an id that no member has. It marks a key that may be
+ * wrapped for person keys as well as for devices. Keys from releases up to 0.3.0 lack it.
  */
 const FOR_PEOPLE = [new Uint8Array(32), 0, new Uint8Array(SHORT_ID_BYTES)] as const;
 
@@ -29,7 +30,7 @@ export function isForPeople({ endings: [first] }: KeyStatement): boolean {
   return first !== undefined && equalBytes(first[0], FOR_PEOPLE[0]);
 }
 
-/** [CHAT-10] Returns the invited partner of a private chat, for as long as mail waits for the partner to join. */
+/** [CHAT-10] Returns the person who is invited to a private chat, if messages should be uploaded before they join. */
 export function invitedTo({ members, rules, deps }: OpenPool): Member | undefined {
   const { invitee } = members;
   const isInvited = invitee && members.openInvites(deps.session.nowMs()).length > 0;
@@ -39,8 +40,8 @@ export function invitedTo({ members, rules, deps }: OpenPool): Member | undefine
 export class KeyRules {
   readonly revocations: KeyStatement['endings'];
   /**
-   * This is true if a removal may have happened that the chains on this device do not show, so that no key can account
-   * for it.
+   * This is true if a member or device may have been removed without this device's chains showing it. No key is then
+   * safe to encrypt with.
    */
   readonly mayMissRemoval: boolean;
   readonly #openPool: OpenPool;
@@ -53,8 +54,8 @@ export class KeyRules {
     const { members, rules, authors, deps } = openPool;
     const all = [...members.all()];
     this.#openPool = openPool;
-    // An invitee keeps the keys that were wrapped for them, so the invitee's revocations count even while no invite is
-    // open.
+    // The person invited to a private chat may already have keys. Revocations of their devices therefore count like a
+    // member's, even after the invite has ended.
     const holders = [...members.all().values(), ...(members.invitee ? [members.invitee] : [])];
     this.revocations = [
       FOR_PEOPLE,
@@ -101,7 +102,7 @@ export class KeyRules {
     return Math.max(0, ...[...this.#late.values()].map(({ ms }) => ms));
   }
 
-  /** Returns the highest `before` that a key may have to encrypt a record written at `written`. */
+  /** Returns the `before` for a record's key, chosen so that no member from whom the record is hidden gets that key. */
   beforeFor(written: Written): number {
     const { authors, keeping } = this.#openPool;
     if (authors.openedChat && keeping.isPrivate(written)) return authors.openedChat.seq;
@@ -115,7 +116,7 @@ export class KeyRules {
     return (this.#late.get(user)?.seq ?? -1) < before;
   }
 
-  /** Returns whether the key reaches exactly the members that a key with the given `before` would reach. */
+  /** Returns whether the members who may get `key` are exactly those who may get a key with the given `before`. */
   hasSameAudience(key: KeyStatement, before: number): boolean {
     return [...this.#late.values()].every(({ seq }) => seq < key.before === seq < before);
   }
@@ -167,8 +168,8 @@ export class KeyRules {
   }
 
   /**
-   * [BOX-8] Returns the people who may get the key. A device whose chains are behind must not give the key to a device
-   * that the key's creator has excluded.
+   * [BOX-8] Returns the people who may get the key. A person is left out if the key's creator knew of a revocation in
+   * their chain that this device has not seen, because this device might then wrap the key for the revoked device.
    */
   peopleOf(key: KeyStatement): readonly Member[] {
     if (!this.hasHead(key)) return [];

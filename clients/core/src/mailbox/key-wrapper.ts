@@ -29,10 +29,7 @@ export class KeyWrapper {
   readonly #askedFor = new Map<string, Set<string>>();
   /** The set has the keys that are wrapped for all their recipients. It saves a pass over all devices for each message. */
   #wrapped = new WeakSet<Key>();
-  /**
-   * For each key that this device has used or wrapped, says whether the next upkeep must look up the person keys of all
-   * recipients.
-   */
+  /** For each key, says whether the next `wrapForUpkeep` must ask the servers for the person keys of all members. */
   readonly #isLookUpDue = new Map<Key, boolean>();
 
   constructor(deps: KeyWrapperDeps) {
@@ -44,7 +41,7 @@ export class KeyWrapper {
     this.#wrapped = new WeakSet();
   }
 
-  /** Wraps a key that is about to be used. Looking up the keys of all people is left to the next upkeep. */
+  /** Wraps a key that is about to be used. Looking up every member's person key is left to `wrapForUpkeep`. */
   wrapForUse(key: OpenKey): Promise<void> {
     // A member may have got a new person key since the key was last wrapped.
     if (!this.#isLookUpDue.has(key))
@@ -57,8 +54,8 @@ export class KeyWrapper {
   }
 
   /**
-   * Handles a status in which `device` (hex) says that it lacks the keys `ids`. The status stays listed while that
-   * device is offline, so it is answered only once.
+   * Notes that `device` (hex) asks for the keys `ids` in its mailbox status. The status stays there for as long as that
+   * device is offline, so a key is not wrapped again for a request that this device has already answered.
    */
   onLacking(device: string, ids: readonly Bytes[], wasSeen = false): void {
     const { namespace, openPool } = this.#deps;
@@ -113,7 +110,7 @@ export class KeyWrapper {
     };
   }
 
-  /** [PER-7] */
+  /** [PER-7] Returns the person keys for which the key may be wrapped and has not been yet. */
   async #peopleWithoutWrappedKey(key: Key, looksUpAll: boolean): Promise<readonly Recipient[]> {
     if (!isForPeople(key.statement)) return [];
     const { personKeys, userId } = this.#deps.openPool;

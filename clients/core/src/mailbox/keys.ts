@@ -1,5 +1,5 @@
 // [BOX-6] to [BOX-8] Chooses the key with which this device encrypts in one pool's namespace, and creates one if none
-// fits. The namespace has the wrapped keys, so nothing depends on the copies that are stored locally.
+// is suitable. The server stores all keys in wrapped form, so the copies on this device are only a cache.
 
 import { SerialQueue } from '@rockpool/async/serial-queue';
 import { type Bytes, concatBytes, encodeCbor, signInput, toHex } from '@rockpool/protocol';
@@ -28,7 +28,7 @@ export interface KeysDeps {
   readonly namespace: Namespace;
   /** Returns whether this device is online, and has read the namespace and the chains since it connected. */
   mayEncrypt(): boolean;
-  /** Returns whether a node tells this device of the pool's new chain entries. A phone is online in only some of its pools. */
+  /** Returns whether a node pushes the pool's new chain entries to this device. A phone follows only some pools. */
   isFollowed(): boolean;
 }
 
@@ -71,8 +71,8 @@ export class Keys extends KeyReader {
   }
 
   /**
-   * Returns whether a missing key has a wrapped key for this device that does not unwrap. Nobody will wrap such a key
-   * again unless asked.
+   * Returns whether a missing key was wrapped for this device, but unwrapping it fails. Other devices think that this
+   * device has the key, and wrap it again only if asked.
    */
   get hasJunkWrappedKey(): boolean {
     return this.lacking().some((id) => !this.wrapper.lacks({ id })(this.#deps.openPool.self));
@@ -137,8 +137,8 @@ export class Keys extends KeyReader {
   }
 
   /**
-   * Returns a key for records with the given `before`, once the key is wrapped for all recipients. The caller must call
-   * `checkEncryption` right before it uploads.
+   * Returns a key to encrypt with, once it is wrapped for all recipients. `before` selects them: it is FOR_ALL, or
+   * comes from `rules.beforeFor`. The caller must call `checkEncryption` right before it uploads.
    */
   forEncryption(before: number): Promise<OpenKey> {
     return this.#queue.run(async () => {
@@ -174,8 +174,8 @@ export class Keys extends KeyReader {
   }
 
   /**
-   * All devices converge on the same key: the oldest suitable key or, in a backup, the newest, under which the older
-   * keys are wrapped.
+   * Picks the oldest suitable key, so that all devices end up using the same one. In a backup it picks the newest,
+   * because older keys are wrapped under that one.
    */
   #find(before: number): OpenKey | undefined {
     const { isBackup } = this.#deps.namespace;

@@ -2,11 +2,11 @@
 
 const DAY_MS = 24 * 3600 * 1000;
 
-/** A key is no longer used for encryption after this time, because an expired device still has its keys. */
+/** Mailbox keys are rotated at this age, so that a device whose sign-in has expired cannot go on reading new mail. */
 export const KEY_ENCRYPTS_MS = 30 * DAY_MS;
 /**
- * At most this many keys created by one account are unwrapped and wrapped for others. A new key is needed after each
- * removal, and after each join of a late member.
+ * Only the newest this many keys from each account are used. A new key is needed after each removal, and whenever a
+ * member joins from whom the history is hidden.
  */
 export const KEYS_PER_ACCOUNT_MAX = 32;
 /** A backup allows more keys per account than KEYS_PER_ACCOUNT_MAX, because its keys never expire. */
@@ -17,8 +17,8 @@ export const STORED_NAMESPACE_BYTES_MAX = 128 * 1024 * 1024;
 /** Limits the number of streams of one stored key, and the number of devices in each of those streams. */
 export const STORED_WRAPPED_KEYS_MAX = 65_536;
 /**
- * Only this many of the newest wrapped keys for this device are tried in each stream. Each attempt costs a key
- * exchange, and the wrapped key may be junk.
+ * In each stream, this device tries only this many of the newest keys wrapped for it. Each attempt costs a key
+ * exchange, and a member could upload any number of invalid ones.
  */
 export const WRAPPED_KEYS_TRIED_MAX = 4;
 /** A chain that was refreshed within this time is not refreshed again before a key is wrapped. */
@@ -30,16 +30,16 @@ export const CONFIRMATION_WAIT_MS = 1_000;
 /** A record that is not a message waits this long for further records, so that they share a request. */
 export const GATHER_MS = 200;
 /**
- * Records that arrived directly update this device's status after this delay. Records that came through the mailbox
- * update the status at once.
+ * A device publishes what it has as a "status" in the mailbox. It updates the status this long after receiving records
+ * directly from a peer, and at once after fetching records from the mailbox.
  */
 export const STATUS_DELAY_MS = 10_000;
 /** An unchanged status is written again at this age, before the mailbox lets it expire. */
 export const STATUS_RENEWAL_MS = 15 * DAY_MS;
 export const STATUS_LOGS_MAX = 8_192;
 /**
- * A log counts as old this long after its keys have expired. By then, every device in use has been online since the log
- * was written.
+ * This long after a device's keys have expired, its logs count as old, and statuses only summarise them. By then, every
+ * device in use has been online since the logs were last written.
  */
 export const OLD_LOG_MS = 90 * DAY_MS;
 /** The cutoff for old logs moves in steps of this size, so that most statuses summarise the same logs. */
@@ -49,13 +49,13 @@ export const STATUS_FILES_MAX = 512;
 export const STATUS_FAULTS_MAX = 64;
 
 /**
- * [BOX-8] Once this many accounts have wrapped a key for a device, only owners answer that device's status. A single
- * wrapped key may be junk, but an answer from everybody would need a stream for each pair of members.
+ * [BOX-8] If a device asks for a key again, up to this many accounts wrap the key for it, and after that only owners.
+ * One account is too few, as its wrapped key may be invalid. If all did, each pair of members would need a stream.
  */
 export const WRAPPING_ACCOUNTS = 2;
 /**
- * In a pool with up to this many members, a new member's own key and another copy of all headers cost so little that
- * the backup does not wait to avoid them.
+ * In larger pools, some uploads to the backup wait, to avoid creating a key and a copy of all record headers for each
+ * new member. With up to this many members, those cost so little that nothing waits.
  */
 export const FEW_MEMBERS = 8;
 /**
@@ -78,8 +78,8 @@ export const RECORD_PUT_BYTES = 512 * 1024;
 export const UPLOADS_MAX = 3;
 export const UPLOADS_COUNTED_MS = DAY_MS;
 /**
- * At most this many retractions wait for the mailbox to be reachable. Above this number, the device drops all items
- * that it may drop.
+ * At most this many deletions are queued while the mailbox is unreachable. If there are more, the device instead drops
+ * all records and files in the mailbox that it has the right to drop.
  */
 export const DUE_DROPS_MAX = 1_024;
 
@@ -87,7 +87,10 @@ export const DUE_DROPS_MAX = 1_024;
 export const PUT_BLOCKS_MAX = 7;
 export const READ_BLOCKS_MAX = 15;
 export const POINTERS_AT_ONCE = 64;
-/** Finding the due pointers scans all offers. While the backup receives many files, only this many scans are made. */
+/**
+ * Each file in the backup needs a pointer in the mailbox, and finding the missing pointers scans all files. While a
+ * large batch of files is uploaded to the backup, that scan runs only about this many times.
+ */
 export const MAIL_PASSES_MAX = 16;
 export const QUICK_REQUEST_MS = 2_000;
 /** File changes are handled after this delay, because a file changes many times a second during a transfer. */
@@ -100,8 +103,8 @@ export const RECIPIENTS_CHECK_MS = 5_000;
  */
 export const HELPER_TURN_MS = 5_000;
 /**
- * A file waits this long for the first read of the backup. After that, the file is uploaded to the mailbox until the
- * read has finished.
+ * A file goes to the backup if possible, which is known only once the backup has been read. If that takes longer than
+ * this, the upload starts to the mailbox instead.
  */
 export const BACKUP_WAIT_MS = 5_000;
 
@@ -120,13 +123,13 @@ export const WAIT_PAUSE_MS = 250;
 /** A device asks this often whether its servers have a mailbox, how full the mailbox is, and how large a file may be. */
 export const INFO_RENEWAL_MS = 15 * 60_000;
 export const RETRY_PAUSES = { firstMs: 1_000, maxMs: 60_000 };
-/** Two owners who disagree about the newest setting send the on/off switch at most this often. */
+/** An owner resends the same on/off setting at most this often, so that two owners who disagree do not flap it. */
 export const SWITCH_PAUSE_MS = 10 * 60_000;
 /** The view reports for this long that the mailbox has lost something or had no space. */
 export const ERROR_SHOWN_MS = 60_000;
 /**
- * A message shares an item with older messages only if the item still lasts for this fraction of the message's own
- * lifetime in the mailbox.
+ * A mailbox item expires with its oldest message. A newer message is therefore put into the same item only if it still
+ * gets at least this fraction of its own lifetime.
  */
 export const ITEM_LIFE_SHARE_MIN = 0.95;
 /** For this long after a device has learnt of a deletion or a new setting, items that vanish are not reported as lost. */
@@ -137,7 +140,7 @@ export const DELETION_EXPLAINS_MS = 60_000;
  */
 export const ANSWER_CONTAINERS_MAX = 262_144;
 
-/** A removal waits this long for records that the removed device or member has uploaded to the servers. */
+/** Before removing a device or member, the remover spends at most this long fetching their records from the servers. */
 export const CATCH_UP_MS = 5_000;
 
 /**

@@ -1,6 +1,6 @@
-// Builds the `wait` requests of a device with many pools, which waits for all its namespaces with one ticket. The
-// mailbox remembers the list with its initial cursors. Each request has every change since then, so it does not matter
-// which requests have arrived.
+// Builds the long-poll (`wait`) requests of a device with many pools, which uses one access ticket for all of them. The
+// server remembers the list of pools with their initial cursors. Each request has all differences from that initial
+// list, so a lost request does no harm.
 
 import { type Bytes, equalBytes, type Ref, toHex } from '@rockpool/protocol';
 

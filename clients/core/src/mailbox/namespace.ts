@@ -67,7 +67,7 @@ interface Pages {
   isReloaded: boolean;
   /** A stream without ranges has been deleted. */
   readonly streams: Map<string, Stream>;
-  /** Counts the cost of the pages so far, in ranges. */
+  /** Counts the ranges listed so far, so that a server cannot make the listing endless. */
   ranges: number;
 }
 
@@ -105,15 +105,12 @@ export class Namespace {
   /** Collects the items that were uploaded during a `look` request, whose answer may not list them. */
   #putMeanwhile: NewItem[] | undefined;
   /**
-   * The pages are kept after a failed request, so that a long listing also finishes on a bad connection or under the
-   * rate limit.
+   * The pages of the listing in progress. They survive a failed request, so that a long listing resumes instead of
+   * starting over on a bad connection or under the rate limit.
    */
   #pages: Pages | undefined;
 
-  /**
-   * Keeps the complete answers that `readAhead` has received. A changed stream is a new object, so its old answer no
-   * longer matches.
-   */
+  /** The answers that `readAhead` has prefetched. A changed stream is a new object, which invalidates its answer. */
   #ahead: WeakMap<Stream, SliceAnswer<Slice>> | undefined;
 
   /** With `backupKinds`, the instance represents the pool's backup and lists only streams of those kinds. */
@@ -189,8 +186,8 @@ export class Namespace {
       this.#pages = pages;
       if (!('more' in answer)) {
         if (!this.#mayHaveLostPuts(pages)) {
-          // If items were uploaded meanwhile, the earlier cursor is kept, so that the next listing shows what has
-          // really become of them.
+          // If this device uploaded items during the request, the cursor does not advance. The next listing then shows
+          // whether the server really has those items.
           this.cursor = meanwhile.length === 0 ? answer.cursor : cursor;
           return this.#applyListing(pages, answer, meanwhile);
         }
@@ -205,8 +202,8 @@ export class Namespace {
   }
 
   /**
-   * [BKP-14] A server that has reloaded the backup checks the cursor only against what it had listed. A stream that
-   * this device has uploaded since may therefore be lost, unless the answer lists the stream as changed.
+   * [BKP-14] After a restart or failover, the server verifies only that it still has what was listed up to the cursor.
+   * What this device uploaded after that may be lost, unless the answer lists its stream as changed.
    */
   #mayHaveLostPuts({ isWhole, isReloaded, streams }: Pages): boolean {
     const isLost = ({ id, version }: Stream) => version === UNLISTED && !streams.has(id);
@@ -228,8 +225,8 @@ export class Namespace {
   }
 
   /**
-   * Adds a stream from a part of the stored listing that was not loaded for the first listing. A stream that has been
-   * listed since is newer, and is kept.
+   * Adds a stream that was loaded on demand from this device's cached listing. If the server has listed the stream in
+   * the meantime, that newer version is kept.
    */
   addStored(stream: Stream): void {
     if (!this.streams.has(stream.id)) this.#set(stream.id, stream);
@@ -242,9 +239,9 @@ export class Namespace {
   }
 
   /**
-   * Prefetches together what an open pool reads first: wrapped keys, statuses, the ends of this account's logs, and the
-   * `further` slices. Resolves with the items of the wrapped keys and statuses, including locally stored items. `read`
-   * returns the stored items without waiting.
+   * Prefetches in one batch what a pool reads first after opening: wrapped keys, devices' statuses, the last item of
+   * each record stream of this account, and the `further` slices. Items in the local cache `stored` are not requested,
+   * and `read` returns them at once. Resolves with the items of all key and status streams, cached or fetched.
    */
   async readAhead(
     stored: {
@@ -277,8 +274,8 @@ export class Namespace {
   }
 
   /**
-   * Omits the answers that continue a slice. Items that are not returned here are not stored, and so are read again
-   * whenever the pool opens.
+   * Returns only the first answer for each slice, up to READ_AHEAD_BYTES_MAX in total. What is left out is not cached,
+   * and so is downloaded again whenever the pool opens.
    */
   async #firstAnswersTo(slices: readonly Slice[]): Promise<readonly SliceAnswer<Slice>[]> {
     const asked = new Set(slices);
@@ -359,11 +356,11 @@ export class Namespace {
 
   async drop(slices: readonly Slice[]): Promise<void> {
     await this.#drop(slices);
-    // A new listing is needed, because only the mailbox knows how far the dropped items reached.
+    // The server drops whole items, which may extend beyond the slices, so only a new listing shows what is left.
     await this.list();
   }
 
-  /** Unlike `drop`, this method needs no new listing, which would list the whole namespace. */
+  /** Drops whole streams. The outcome is known, so unlike `drop` this avoids listing the namespace again. */
   async dropStreams(streams: readonly Stream[]): Promise<void> {
     await this.#drop(streams.map(allItemsOf));
     for (const { id } of streams) this.#set(id, undefined);

@@ -22,8 +22,8 @@ export class Needs {
    */
   readonly #lastConnectedMs = new Map<string, number>();
   /**
-   * Maps a log key to the log's first record that is younger than an item's lifetime. `ms` is undefined while the log
-   * has no such record.
+   * Caches, by log key, the first record that is younger than MAILBOX_ITEM_LIFE_MAX_MS. `ms` is the record's time, or
+   * undefined if the log has no such record.
    */
   readonly #firstRecent = new Map<
     string,
@@ -45,8 +45,8 @@ export class Needs {
   }
 
   /**
-   * Schedules a log for upload after its items were dropped, because their recipients still need the other records in
-   * those items.
+   * Schedules a log to be uploaded again from seq `from`. Dropping a deleted message removes its whole mailbox item,
+   * and recipients still need the other records that were in it.
    */
   refill(logKey: string, from: number): void {
     this.#refills.set(logKey, Math.min(from, this.#refills.get(logKey) ?? from));
@@ -76,7 +76,7 @@ export class Needs {
     return path === 'offline' || path === 'unreachable' || this.#openPool.away.has(device);
   }
 
-  /** This device also counts as away while its page is hidden. */
+  /** Returns whether another device is offline, or this device may soon be because its page is hidden. */
   get isAnybodyAway(): boolean {
     if (this.#openPool.isHidden) return true;
     for (const [device] of this.devices()) if (this.isAway(device)) return true;
@@ -89,9 +89,9 @@ export class Needs {
   }
 
   /**
-   * Returns who lacks which part of a log. A device with a status gets everything that it lacks, from any device. A
-   * device without a status may be lost or too old to use a mailbox, so it gets only recent records, from their
-   * authors. Devices that have the log up to `reach` may be omitted.
+   * Returns who lacks which part of a log. Any device uploads what another device's mailbox status shows as missing. A
+   * device without a status may be lost, or run a release without a mailbox, so only authors upload for it, and only
+   * recent records. `reach` is how far this device has the log; devices that have as much may be left out.
    */
   async of(logKey: string, reach: number): Promise<readonly Need[]> {
     const { entries, members, authors, deps, userId } = this.#openPool;
@@ -107,8 +107,8 @@ export class Needs {
       // Other devices' records are not uploaded for a device that is online, because that device can ask their authors.
       if (!isOwn && !this.isAway(device)) continue;
       const said = this.#statuses.lengthIn(device, status, logKey);
-      // A status that is newer than the last connection wins even if it reports fewer records, as after a restore from
-      // a backup.
+      // What the device reported over a direct connection counts only if that is newer than its status. A newer status
+      // may report fewer records, as after a restore from a backup.
       const wasMet = (this.#lastConnectedMs.get(device) ?? 0) > status.ms;
       const from = wasMet ? Math.max(said, entries.holders.lengthOn(device, logKey)) : said;
       needs.push({ user: authors.userOf(device) ?? '', from });

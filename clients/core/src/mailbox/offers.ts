@@ -34,7 +34,7 @@ export class Offers {
   readonly #isForBackup: boolean;
   readonly #tags: Tags = new Map();
 
-  /** A backup omits files without a timeline entry, because such files are only in transit. */
+  /** With `isForBackup`, files that have no message in the timeline are left out, because they only need delivering. */
   constructor(openPool: OpenPool, { isForBackup = false } = {}) {
     this.#openPool = openPool;
     this.#isForBackup = isForBackup;
@@ -89,7 +89,7 @@ class Offer implements OfferedFile {
   }
 }
 
-/** Returns whether the offer is so recent that mail about it can still exist. */
+/** Returns whether the file was offered so recently that it may still be in the mailbox. */
 export function isRecent({ deps }: OpenPool, { entry }: OfferedFile): boolean {
   return deps.session.nowMs() < entry.timeMs + MAILBOX_ITEM_LIFE_MAX_MS;
 }
@@ -144,7 +144,7 @@ export class Pace {
 
   async time<T>(request: () => Promise<T>): Promise<T> {
     const [startMs, before] = [this.#clock.nowMs(), this.blocks];
-    // The number of blocks stays at 1 if the request fails.
+    // Resetting before the request means that a failure leaves the number at 1.
     this.blocks = 1;
     const answer = await request();
     const isQuick = this.#clock.nowMs() - startMs < QUICK_REQUEST_MS;

@@ -1,6 +1,6 @@
-// [BOX-22] Summarises old logs for statuses. Each key renewal leaves two logs behind, and every device reads every
-// status, so a status covers all of a person's old logs with one summary. A reader that has the same logs fills in
-// their lengths itself.
+// [BOX-22] Keeps small the status in which a device lists its logs for all other devices. Each key renewal starts two
+// new logs, so old ones pile up. A status therefore has one total and one digest for all of a person's old logs. A
+// reader whose own logs give the same digest knows each log's length from its own copies.
 
 import type { Bytes } from '@rockpool/protocol';
 import type { OpenPool } from '../pool/open-pool.ts';

@@ -36,8 +36,8 @@ export function addNamespaces(
   all.set(openPool, { mail, backup });
   openPool.addPlugin('mailbox namespace', mail);
   openPool.addPlugin('backup namespace', backup);
-  // A passive pool reads no namespace. Whether a pool is passive is decided only once the pool is in the engine's
-  // `openPools`.
+  // A passive pool, which is open only for something like a search, never reads the servers. Every pool starts out
+  // passive, so the flag counts only once the pool is in the engine's `openPools`.
   openPool.keeping.hasUnreadNamespace = () =>
     openPool.isMember &&
     !(openPool.isPassive && openPool.deps.openPools.has(openPool.id)) &&
@@ -63,8 +63,8 @@ export function readNamespaces(openPool: OpenPool): Promise<unknown> {
 }
 
 /**
- * [BOX-18] Before a removal ends a log, fetches the records that the log's author has uploaded. Otherwise those records
- * would be invalid for everybody. A removal protects people, so this function never takes long and never fails.
+ * [BOX-18] Fetches waiting records before a member or device is removed. The removal ends their logs at the length that
+ * this device has, which invalidates later records. Nothing may block a removal, so this times out and never rejects.
  */
 export function catchUp(openPool: OpenPool): Promise<unknown> {
   const { platform } = openPool.deps;
@@ -79,8 +79,8 @@ export function catchUp(openPool: OpenPool): Promise<unknown> {
 }
 
 /**
- * Waits for pending uploads, because a member who has left can upload nothing. Like `catchUp`, this function never
- * takes long and never fails.
+ * Waits for pending uploads before this person leaves the pool, because only members can upload. Gives up after
+ * CATCH_UP_MS, and never rejects.
  */
 export async function untilUploaded(openPool: OpenPool): Promise<void> {
   const { clock } = openPool.deps.platform;

@@ -1,5 +1,5 @@
-// [BOX-20] Uses the mailbox as a witness after a removal, because it may have records that lie beyond the end of the
-// removed author's log.
+// [BOX-20] A removal ends the removed author's logs at the lengths that the remover had. This finds later records of
+// those logs in the mailbox, and has them kept or put to the person for a ruling.
 
 import {
   array,
@@ -29,7 +29,7 @@ export class Removals {
   readonly #namespace: Namespace;
   readonly #index: StreamIndex;
   readonly #fetcher: RecordFetcher;
-  /** Encodes the log ends and the streams that the last review saw. */
+  /** A fingerprint of the logs and streams at the last `review`, which is skipped while they stay the same. */
   #reviewed = '';
   /**
    * Maps a log key to the seq up to which the mailbox's copy of the log was searched for changes of the pool's
@@ -50,8 +50,8 @@ export class Removals {
   }
 
   /**
-   * Stores the namespace's listing before the member `user` (hex) is removed. All record streams are stored, because
-   * this device may lack the key that tells whose records they contain.
+   * Stores the namespace's listing before the member `user` (hex) is removed, to tell later which records were already
+   * there. It covers everybody's streams, because this device may lack the key that reveals whose log a stream has.
    */
   saveListing(user: string): void {
     const streams = this.#namespace.ofKind('records').slice(0, MAILBOX_STREAMS_MAX).map(stateOf);
@@ -77,7 +77,10 @@ export class Removals {
     return `mailboxListed/${this.#openPool.id}/${user}`;
   }
 
-  /** Keeps the records that were listed before the removal, and asks the person about the rest. */
+  /**
+   * Handles the mailbox's records beyond the end of a removed author's log. Those uploaded before the removal are
+   * accepted, and the person is asked about the others.
+   */
   async review(): Promise<void> {
     const { review } = this.#openPool;
     for (const logKey of this.#index.logKeys()) await this.#downloadRules(logKey);
@@ -98,8 +101,8 @@ export class Removals {
   }
 
   /**
-   * The mailbox lists only records that somebody lacked, so the records before the listed ranges may have been uploaded
-   * later.
+   * Accepts the records in the streams that predate the removal. Those streams can have gaps, because only records that
+   * somebody lacked are uploaded. Gaps are filled from any stream, even one that was uploaded later.
    */
   #keepListed(listed: ReadonlyMap<string, readonly Source[]>): Promise<void> {
     const proofs = new WeakSet<WireRecord>();
@@ -117,7 +120,7 @@ export class Removals {
     );
   }
 
-  /** [REC-18] */
+  /** [REC-18] Applies settings beyond the log's end that hide the history or set a retention limit. */
   async #downloadRules(logKey: string): Promise<void> {
     const { logs } = this.#openPool;
     const end = logs.ends.removalEndOf(logKey)?.count;
@@ -141,7 +144,10 @@ export class Removals {
     return this.#index.ofLog(logKey).filter(({ stream }) => listed.has(toHex(stateOf(stream))));
   }
 
-  /** The `headers` layer is used only to fill gaps, because the person must see the content that they decide to keep. */
+  /**
+   * Reads consecutive records from seq `from`. Copies without bodies (the `headers` layer) only fill gaps, because the
+   * person must see the messages in order to rule on them.
+   */
   async #read(logKey: string, sources: readonly Source[], from: number) {
     const whole = sources.filter(({ layer }) => layer === 'whole');
     const starts = startsIn(whole);

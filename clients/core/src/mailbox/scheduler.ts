@@ -1,6 +1,6 @@
-// Decides when mail, backups, welcomes and a person's saved data are written to their namespaces. The scheduler passes
-// the same events to all of them, and hurries their tasks when the page is hidden. On a new device, it puts every
-// pool's newest messages before any pool's history, and before the device's own bookkeeping.
+// Coordinates the tasks that write mail, backups, welcomes and a person's saved data to the servers. It passes the same
+// events to all of them, and runs them early when the page is hidden. On a new device, all pools fetch their newest
+// messages first; older history and routine writes, such as statuses and wrapped keys, wait.
 
 import type { Scope } from '../base/scope.ts';
 import type { OpenPool } from '../pool/open-pool.ts';
@@ -23,9 +23,9 @@ export class Scheduler {
   readonly scheduled = new Set<ScheduledPool>();
   /** The set has the pools that are reading their backup and do not have its newest records yet. */
   readonly lackingNewest = new WeakSet<OpenPool>();
-  /** The pools (hex) that are on the screen never wait for other pools. */
+  /** The ids (hex) of the pools on the screen. Their work never waits for other pools. */
   shown: readonly string[] = [];
-  /** Returns whether further pools on a new device are about to read their mail. */
+  /** Returns whether a new device still has pools to open, which will then read their mail. */
   isFilling = () => false;
   readonly #openPools: ReadonlyMap<string, OpenPool>;
   readonly #pools: { readonly size: number };
@@ -44,12 +44,12 @@ export class Scheduler {
     for (const { urgent } of scheduled) for (const task of urgent) task.hurry();
   }
 
-  /** Resolves once all open pools have read their mailbox, which has the newest messages and little else. */
+  /** On a new device, waits until all open pools have read their mail, which is small and has the newest messages. */
   afterMail(openPool: OpenPool): Promise<void> {
     return this.#wait(openPool, () => this.#isAnyBehind);
   }
 
-  /** Bookkeeping writes wait for the mail of all pools, including pools that have not opened yet. */
+  /** On a new device, delays writes that are not urgent until all pools, even unopened ones, have read their mail. */
   beforeWriting(openPool: OpenPool, isUrgent: () => boolean): Promise<void> {
     return this.#wait(openPool, () => !isUrgent() && (this.#isAnyBehind || this.isFilling()));
   }

@@ -1,5 +1,5 @@
-// Connects this device to the servers' mailbox: finds out whether a mailbox exists, manages the tickets, and runs one
-// request that waits for changes in all pools.
+// Connects this device to the servers' mailbox: finds out whether a mailbox exists, gets access tickets for it from a
+// node, and runs one long poll (`wait`) for changes in all pools.
 
 import {
   type Bytes,
@@ -64,7 +64,7 @@ interface Deps extends Pick<AccountContext, 'platform' | 'session' | 'account' |
 export interface Watched {
   readonly ref: Ref;
   readonly isMember: boolean;
-  /** This is true if the pool needs a listing, whatever `wait` would answer. */
+  /** This is true if the pool's namespace must be listed even though the long poll may report no change. */
   readonly needsListing: boolean;
   /**
    * This is true if the pool is queued to open and will then need a listing, so its ticket is requested together with
@@ -81,9 +81,12 @@ interface Ticketed {
   readonly ticket: Bytes;
 }
 
-/** With up to this many pools, each pool gets its own ticket, which saves a round trip before a listing. */
+/**
+ * With up to this many pools, the long poll uses one access ticket per pool instead of one for all. A listing needs the
+ * pool's own ticket, so having it already saves a round trip.
+ */
 const FEW_POOLS_MAX = 16;
-/** List tickets are requested at most this often, because a new device gets its pools one after another. */
+/** The ticket that covers all pools is requested at most this often, because a new device adds its pools one by one. */
 const LIST_PAUSE_MS = 2_000;
 /** Concurrent listings are limited, because a listing may open its pool. */
 const LISTINGS_AT_ONCE = 16;
@@ -106,7 +109,7 @@ export class MailboxService {
   offer: MailboxOffer | 'none' | undefined;
   /** [BOX-7] This is true if the chains have been read since this device last connected to a node. */
   hasReadChains = false;
-  /** The set has the pools (hex) whose backups were last found full because of a limit rather than a quota. */
+  /** The pools (hex) whose backups have hit a fixed limit, so that more space on the server would not help. */
   readonly backupsAtLimit = new Set<string>();
   readonly engine: Deps;
   readonly scheduler: Scheduler;
@@ -119,7 +122,7 @@ export class MailboxService {
   #tickets = new Map<string, { readonly sinceMs: number; readonly bytes: Promise<Bytes> }>();
   #infoMs = Number.NEGATIVE_INFINITY;
   #waiting: HttpExchange | undefined;
-  /** Maps each pool (hex) to the cursor with which the current round waits. The field is undefined if a new round must begin. */
+  /** Maps each pool (hex) in the current long poll to its cursor. Undefined means that the poll must be restarted. */
   #waitedFor: Map<string, Bytes> | undefined;
   #list: NamespaceList | undefined;
   #unanswered = 0;
@@ -153,8 +156,8 @@ export class MailboxService {
   }
 
   /**
-   * Returns the upload counts of a namespace. The counts are kept while the pool sleeps, because otherwise each lost
-   * item would wake the pool and reset them.
+   * Returns the counts that limit how often the same item is uploaded to a namespace. They outlive the open pool,
+   * because each lost item wakes a sleeping pool, which would otherwise start counting from zero.
    */
   countsOf(namespace: string): PoolCounts {
     const create = () => new UploadCounts(this.engine.platform.clock);
@@ -186,7 +189,7 @@ export class MailboxService {
     this.watchAgain();
   }
 
-  /** Only after the pools' chains are read does this device know who was removed while it was offline. */
+  /** Enables fetching, which waits for the pools' chains, because they show who was removed while offline. */
   onPoolsRead(): void {
     this.#hasReadPools = true;
     this.#tellChange();
@@ -261,7 +264,7 @@ export class MailboxService {
     if (isFresh || platform.http === undefined || isTemporaryDevice(this.engine)) return;
     const answer = await this.#send({ path: MAILBOX_PATH, timeoutMs: REQUEST_TIMEOUT_MS }).answer;
     if (answer === undefined || answer.status === 429 || answer.status >= 500) {
-      // A reverse proxy answers with such a status if a mailbox is configured but not running.
+      // An error status shows that a mailbox exists: the reverse proxy sends one if it is configured but not running.
       if (answer !== undefined) this.offer ??= { fileBytesMax: 0, usedPercent: 0 };
       throw this.#failed(answer?.status);
     }
@@ -283,7 +286,7 @@ export class MailboxService {
     if (!session.online) return;
     this.#askForTicketsEarly();
     await this.readInfo();
-    // Tickets and listings need not wait for the chains. Only processing a listing needs them.
+    // This does not wait until the pools' chains are refreshed, because they are needed only to process a listing.
     if (typeof this.offer !== 'object') return this.#watching.runAfter(INFO_RENEWAL_MS);
     const startMs = platform.clock.nowMs();
     this.#waitedFor = new Map();
@@ -305,10 +308,7 @@ export class MailboxService {
     this.#watching.runAfter(Math.max(0, startMs + pauseMs - platform.clock.nowMs()));
   }
 
-  /**
-   * Tickets are requested early, so that the first listings after connecting do not wait first for the mailbox's
-   * description and then for their tickets.
-   */
+  /** After connecting, requests the access tickets in parallel with `readInfo`, which saves a round trip. */
   #askForTicketsEarly(): void {
     const { openPools } = this.engine;
     if (this.#infoMs > -Infinity || !this.mayExist) return;
@@ -367,7 +367,10 @@ export class MailboxService {
     return list.ids.filter((_, at) => list.isRemembered && answer.changed.includes(at));
   }
 
-  /** Namespaces that do not fit into the waiting request are polled before it, once per round. */
+  /**
+   * Long-polls with one ticket per pool, and resolves with the ids of the changed pools. If the tickets do not fit into
+   * one request, the surplus pools are checked first, with requests that return at once.
+   */
   async #waitForEach(all: readonly Ticketed[]): Promise<readonly string[]> {
     const changed: string[] = [];
     for (const group of groupsOf(all, MAILBOX_TICKETS_MAX).toReversed()) {
@@ -395,7 +398,7 @@ export class MailboxService {
     if (first === undefined || pools.length === 0 || this.#waitedFor === undefined)
       return undefined;
     for (const { ref, cursor = NO_CURSOR } of pools) this.#waitedFor.set(toHex(ref[1]), cursor);
-    // After a failure the request does not wait, because a prompt answer shows that the mailbox is back.
+    // After a failure the server is asked to answer at once, so that this device learns quickly that it is back.
     const waitMs = isBrief || this.isDown || this.#unanswered > 0 ? 0 : MAILBOX_WAIT_MAX_MS;
     return this.#post('wait', { v: 1, ...request, waitMs }, first.ticket);
   }
@@ -501,8 +504,8 @@ export class MailboxService {
     // other limits.
     if (status === 404 || status === 413 || (mayRestart && reason === 'down' && !this.hasBackup))
       this.#infoMs = Number.NEGATIVE_INFINITY;
-    // A single unanswered request is normal on a phone. Without a connection to a node, this device is offline rather
-    // than the mailbox.
+    // The mailbox does not count as down after one unanswered request, which is normal on a phone, or while no node is
+    // connected either, which means that this device is offline.
     const isCertain = status !== undefined || ++this.#unanswered > 1;
     if (reason === 'down' && isCertain && this.engine.session.online) this.#setDown(true);
     return new NotNow(reason);

@@ -38,7 +38,7 @@ export interface DeviceStatus {
     string,
     { readonly length: number; readonly head: Bytes; readonly readable: number }
   >;
-  /** [BOX-22] The set has the people (hex) in whose old logs the status's device has more records than this device. */
+  /** [BOX-22] The users (hex) of whose old logs the other device has more records than this device has. */
   readonly ahead: Set<string>;
   readonly failed: ReadonlySet<string>;
   readonly has: ReadonlySet<string>;
@@ -52,7 +52,7 @@ export interface OwnStatusFields extends Pick<Status, 'failed' | 'has' | 'wants'
   readonly hasGap: boolean;
 }
 
-/** This status stands for a device that has no key yet, and so has fetched nothing from the mailbox. */
+/** The status assumed for a device that has no mailbox key yet, and so cannot have fetched anything. */
 const WITHOUT_KEY: DeviceStatus = {
   ms: 0,
   logs: new Map(),
@@ -78,11 +78,11 @@ export class Statuses {
   readonly #keys: Keys;
   /** Maps a stream id to the version that was read, and to the id of the key that is still needed to decrypt it, if any. */
   readonly #read = new Map<string, { readonly version: number; readonly key?: Bytes }>();
-  /** Maps a device id (hex) to the log lengths that have been passed on to the pool. */
+  /** Maps a device id (hex) to the log lengths from its status that `count` has already reported to the pool. */
   readonly #counted = new Map<string, Map<string, number>>();
   /** Caches each log's tag (hex) by log key. */
   readonly #tags = new Map<string, string>();
-  /** Caches the old logs by their cutoff time. The cache is cleared for each round of reading or counting. */
+  /** Caches the results of `oldLogsOf` by cutoff time, for the duration of one call of `read` or `count`. */
   readonly #old = new Map<number, ReadonlyMap<string, OldLogs>>();
   /** Remembers this device's status in the mailbox. `content` is encoded without the time. */
   #own: { readonly content: Bytes; readonly ms: number } | undefined;
@@ -94,8 +94,8 @@ export class Statuses {
   }
 
   /**
-   * Routine statuses are written only in small pools. In a larger pool, every device would have to read hundreds of
-   * statuses for each message.
+   * Only in a small pool do devices always publish a status. In a larger one they do so only when they lack something,
+   * because otherwise every device would read hundreds of statuses after each message.
    */
   get isSmallPool(): boolean {
     return this.#openPool.recipients.all().size > 0;
@@ -177,8 +177,8 @@ export class Statuses {
   }
 
   /**
-   * [BOX-22] A summary of old logs has the tag of its person. The summary is replaced by the individual logs once this
-   * device has the same logs.
+   * [BOX-22] A status lists all of a person's old logs as one summary, under the tag of the user id. If this device's
+   * copies of those logs match the summary, this replaces the summary with an entry for each log.
    */
   #fillInOldLogs({ ms, logs, ahead }: DeviceStatus): void {
     const { state } = this.#openPool.members;
@@ -201,8 +201,8 @@ export class Statuses {
   }
 
   /**
-   * Tells the pool how much of each log every device has, as that device's `vector` would. Also call this after records
-   * were fetched.
+   * Reports to the pool how much of each log every device has, just as a `vector` frame from that device would. Call
+   * this after reading statuses, and again after fetching records.
    */
   async count(): Promise<void> {
     const { logs, members, entries, peers, programs } = this.#openPool;
@@ -218,8 +218,8 @@ export class Statuses {
       for (const { key, length } of stored) {
         const said = status.logs.get(this.logTag(key));
         const readable = Math.min(said?.readable ?? 0, length);
-        // [CLI-47] The length is counted again if the pool has lost it, because a withdrawal may have arrived after a
-        // status that is newer than the withdrawal.
+        // [CLI-47] When a device announces that it was restored from a backup, the pool forgets what that device has.
+        // The announcement may arrive after a newer status, so a forgotten length is reported again.
         const isCounted =
           readable === counted.get(key) && readable <= entries.holders.lengthOn(device, key);
         if (said === undefined || isCounted) continue;
@@ -233,8 +233,8 @@ export class Statuses {
   }
 
   /**
-   * Returns whether the local log has the record that a status names. The record is compared only if this device or the
-   * status's device wrote the log.
+   * Returns whether the last record of a log in the status of `device` matches this device's copy. Only the logs of
+   * these two devices are compared; any other log is assumed to match.
    */
   async #agrees(
     device: string,
@@ -252,8 +252,8 @@ export class Statuses {
   }
 
   /**
-   * Returns whether a status reports more records of a log of `device` (hex) than are stored here. A log that is not
-   * stored here at all counts too, because it could belong to any device.
+   * Returns whether any status shows records written by `device` (hex) that are not stored here. A status names logs
+   * only by their tags, so an unknown log counts too: it could belong to `device`.
    */
   nameMoreOf(device: string): boolean {
     const stored = new Map(
@@ -271,8 +271,8 @@ export class Statuses {
   }
 
   /**
-   * Returns true unless the statuses show that this device has all of the person's records. A device restored from a
-   * backup may lack such records too. Mailbox items expire after 30 days.
+   * Returns true unless the other devices' statuses show that this device has all records that its person has written.
+   * Some can be missing because mail expires after 30 days, or because this device was restored from a backup.
    */
   mayLackOwn(): boolean {
     const { members, logs, userId } = this.#openPool;
@@ -292,8 +292,8 @@ export class Statuses {
   lengthIn(device: string, status: DeviceStatus, logKey: string): number {
     const { members, authors } = this.#openPool;
     const said = status.logs.get(this.logTag(logKey));
-    // A device that has more of these old logs counts as lacking nothing. It uploads the logs for this device, which
-    // can then tell what that device lacks.
+    // A status only summarises old logs. If the other device has more of them in total, it counts as lacking nothing
+    // for now. Once it has uploaded them for this device, the two can be compared.
     const isAhead =
       status.ahead.has(authors.userOf(deviceOf(logKey)) ?? '') &&
       (members.device(deviceOf(logKey))?.entry.expiry ?? Infinity) < oldBeforeMs(status.ms);
@@ -303,8 +303,8 @@ export class Statuses {
   }
 
   /**
-   * Writes this device's status, unless the mailbox already has it. Until the mailbox is known to be on, the status has
-   * no encrypted part and only asks for what the device lacks.
+   * Uploads this device's status if it has changed or is about to expire. Until the mailbox is known to be on, the
+   * encrypted part is left out, and the status only lists the keys that this device lacks.
    */
   async write(
     update: OwnStatusFields,

@@ -40,7 +40,7 @@ export const listingSchema = map({
   keys: bytesUpTo(MAX),
 });
 
-/** Describes the data that is stored together with the listing. */
+/** What is cached along with the listing: a backup's encrypted keys, or the items of small streams. */
 interface Contents {
   readonly keys?: Bytes;
   itemsOf?(stream: Stream): readonly Item[] | undefined;
@@ -67,8 +67,8 @@ export class StoredNamespace {
     const { deps, self } = this.#openPool;
     const bytes = await deps.platform.store.get(this.#rowKey);
     const row = bytes && decodeCbor(bytes, listingSchema, MAX);
-    // The listing is valid only for the user who stored it. Another person may sign in on this device after a sign-in
-    // has expired, and may be a late member.
+    // The listing is valid only for the user who stored it. After a sign-in has expired, another person may sign in on
+    // this device, and the pool's history may be hidden from that person.
     if (!row?.ok || !equalBytes(row.value.user, self.user[1])) return undefined;
     const { cursor, keys, streams } = row.value;
     [this.#cursor, this.#keys] = [cursor, keys];
@@ -80,8 +80,8 @@ export class StoredNamespace {
   }
 
   /**
-   * Returns whether the stream is unchanged since the stored listing, which is saved only after the namespace was read
-   * completely.
+   * Returns whether the stream is unchanged since the listing was stored. It then need not be read again, because a
+   * listing is stored only after everything in it was read.
    */
   readonly has = ({ id, version }: Stream): boolean => this.#streams.get(id)?.version === version;
 

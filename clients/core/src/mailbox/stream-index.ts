@@ -23,8 +23,8 @@ export class StreamIndex {
   readonly #logs: ByName = new Map();
   readonly #files: ByName = new Map();
   /**
-   * Maps a stream id to the map and the key under which its label has filed it. The value is undefined while the label
-   * is being decrypted, and if the label is junk.
+   * Maps a stream id to where the stream is indexed: `#logs` or `#files`, and the key in that map. The value is
+   * undefined while the stream's label is being decrypted, and if the label is invalid.
    */
   readonly #labelled = new Map<string, readonly [ByName, string] | undefined>();
   /**
@@ -33,8 +33,8 @@ export class StreamIndex {
    */
   readonly #changed = new Set<string>();
   /**
-   * Maps the id of a key that this device lacks to the streams that wait for the key, and to the name of one of those
-   * streams.
+   * Maps the id of each key that this device lacks to the streams encrypted with it. `name` is the name of one of them,
+   * by which the key is looked up.
    */
   readonly #locked = new Map<string, { readonly name: Bytes; readonly ids: Set<string> }>();
   /** Remembers the namespace's `streams` map from the last update, to detect that the map was replaced. */

@@ -1,5 +1,5 @@
-// [BOX-5] Tracks whether an owner has turned the mailbox, or the backup, on. Only a signed setting counts; the
-// namespace merely carries the newest setting.
+// [BOX-5] Tracks whether an owner has turned the mailbox, or the backup, on. Only a `setting` record signed by an owner
+// counts. The server stores a copy of the newest one, but its own on/off flag is not trusted.
 
 import { type Bytes, encodeCbor, equalBytes, toHex, wireRecordSchema } from '@rockpool/protocol';
 import { membershipChange } from '../pool/members/membership-change.ts';
@@ -58,15 +58,15 @@ export class Switch {
     return this.#settings.of(this.#key)?.on === 0;
   }
 
-  /** [REC-15] An unconfirmed setting neither switches the namespace nor empties it. */
+  /** [REC-15] Returns the newest setting, unless it is unconfirmed because its author has been removed. */
   get #confirmed(): Setting | undefined {
     const newest = this.#settings.of(this.#key);
     return newest && this.#openPool.authors.isUnconfirmed(newest.position) ? undefined : newest;
   }
 
   /**
-   * [REC-15] Returns the newest setting if its author left the pool with a statement that they signed themselves. The
-   * author could have confirmed the setting in that statement, so counting it gives them no new right.
+   * [REC-15] Returns the newest setting, even if it is unconfirmed, provided that its author left the pool voluntarily.
+   * That is safe, because the author could have confirmed the setting in the statement with which they left.
    */
   get #settingOfFormerMember(): Setting | undefined {
     const { chainEnds, members, deps, ref } = this.#openPool;
@@ -82,9 +82,9 @@ export class Switch {
   }
 
   /**
-   * Returns whether the namespace seems to be on although this device lacks the proof. Either other devices use a
-   * namespace that has lost its switch, or the author of the newest `on` was removed, in which case the setting counts
-   * only once the records before it have arrived.
+   * Returns whether the namespace seems to be on, although this device has no valid `on` setting. Either the server has
+   * lost the setting while other devices keep uploading, or the setting's author was removed, and it cannot be
+   * confirmed until the earlier records of that log arrive.
    */
   get lacksProof(): boolean {
     const newest = this.#settings.of(this.#key);
@@ -108,7 +108,7 @@ export class Switch {
       });
   }
 
-  /** Passes the namespace's setting to the pool. Resolves with false if the call must be repeated once the chains have grown. */
+  /** Passes the server's copy of the setting to the pool. Resolves with false if verifying it needs newer chains. */
   async read(): Promise<boolean> {
     const { setting } = this.#namespace.switch ?? {};
     if (setting === undefined || (this.#received && equalBytes(setting, this.#received)))

@@ -6,8 +6,8 @@ import type { Scope } from '../base/scope.ts';
 import { RETRY_PAUSES } from './limits.ts';
 
 /**
- * Signals an expected reason why the work cannot continue now. If people should know the reason, the code that throws
- * has already put it into the view.
+ * An expected, temporary failure. `Task` retries the work without logging it. If the person should see the reason, the
+ * code that throws must put it into the view.
  */
 export class NotNow extends Error {
   /** `later` stands for a rate limit, a node that does not answer, or a chain that has not arrived yet. */

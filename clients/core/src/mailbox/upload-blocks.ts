@@ -1,4 +1,5 @@
-// [BOX-16] Encrypts file blocks, or pointers to files, and uploads them to a namespace.
+// [BOX-16] Encrypts file blocks and uploads them to a namespace. Also uploads "pointers": empty mailbox items that tell
+// recipients that a file is in the backup.
 
 import { BLOCK_BYTES, fromHex } from '@rockpool/protocol';
 import type { Range } from '@rockpool/protocol/mailbox';
@@ -48,7 +49,8 @@ async function encryptRange({ openPool, keys, counts }: Deps, offer: OfferedFile
   const [{ entry, file }, [from, to]] = [offer, range];
   const record = await openPool.record(entry.id);
   const before = record && keys.rules.beforeFor(record.header);
-  // A member who joined after the offer gets no key that may encrypt the file, and so cannot upload it.
+  // If the file is part of the history that is hidden from this person, they get no suitable key. The attempt still
+  // counts as an upload, so that it is not repeated endlessly.
   if (before === undefined || !keys.rules.admits(openPool.userId, before))
     return void counts.files.add(entry.id, [0, file.blocks + 1]);
   const isPointer = from === file.blocks;

@@ -29,7 +29,10 @@ export interface FileUploadDeps extends UploadDeps {
   backup(): BackupRoute;
 }
 
-/** `online` means that all devices that lack the file are online, and get it directly unless they go offline. */
+/**
+ * Says who lacks a file: nobody (`none`), only devices that can get it directly (`online`), or an offline recipient,
+ * who needs it uploaded (`away`).
+ */
 type Demand = 'none' | 'online' | 'away';
 
 interface Plan {
@@ -103,7 +106,8 @@ export class FileUploader {
     this.uploading = new Set(mailed.map(({ offer }) => offer.entry.id));
     const saving = due.filter(({ route }) => route === 'backup');
     if (saving.length > 0) backup().uploadSoon();
-    // A pointer from before the backup lost the file must be written again, because the old pointer would wake nobody.
+    // If the mailbox already has a pointer, the backup has lost the file since. The pointer must be written again after
+    // the new upload, because only a change in the mailbox wakes the recipients.
     for (const { offer } of saving)
       if (covers(this.#listed(offer), pointerOf(offer))) this.#counts.distrust(offer.entry.id);
     // The smallest file goes first, so that a photo does not wait behind a film.
@@ -115,8 +119,8 @@ export class FileUploader {
       const nowMs = openPool.deps.platform.clock.nowMs();
       for (const { offer } of next) this.#refusedMs.set(offer.entry.id, nowMs);
     });
-    // The uploader pauses while the backup receives many files. Each further pass would find only one more pointer, and
-    // would scan all offers to do so.
+    // While many files are going to the backup, this returns 'waiting' to batch their pointers. Calling again at once
+    // would scan all offers to find only one more finished file.
     const isBehindBackup = saving.length > MAIL_PASSES_MAX && next.length === forMail.length;
     return isBehindBackup && mailed.length === 0 ? 'waiting' : 'uploaded';
   }
@@ -128,8 +132,8 @@ export class FileUploader {
     const sinceMs = this.#waitingSinceMs ?? nowMs;
     this.#waitingSinceMs = undefined;
     const routeOf = (offer: OfferedFile, demand: Demand): Plan['route'] => {
-      // The mailbox refuses an item beyond its size limit for files, so a file that reaches the limit cannot have a
-      // pointer.
+      // A pointer is stored as one more block after the file's last. For a file at the size limit, the mailbox would
+      // refuse that block.
       const hasPointer = offer.file.size + BLOCK_BYTES <= this.#deps.fileBytesMax();
       const state = hasPointer && !this.#isAskedOfMail(offer) ? backup.stateOf(offer) : 'absent';
       if (state === 'absent' || covers(this.#listed(offer), [0, offer.file.blocks]))
@@ -148,7 +152,7 @@ export class FileUploader {
     });
   }
 
-  /** [BOX-25] */
+  /** [BOX-25] Returns whether a device that cannot read the backup has asked for the file through the mailbox. */
   #isAskedOfMail({ tagHex }: OfferedFile): boolean {
     const { openPool, statuses } = this.#deps;
     return [...statuses.all].some(
@@ -170,8 +174,8 @@ export class FileUploader {
   }
 
   /**
-   * A file that has vanished while another file stays was evicted. An evicted file is uploaded again only when a status
-   * wants it, or two files would keep evicting each other.
+   * If one uploaded file has left the mailbox while another is still there, it was evicted for lack of space. It is
+   * uploaded again only if a device asks for it, because two files would otherwise keep evicting each other.
    */
   #trackEvictions(offers: readonly OfferedFile[]): void {
     const { ownItems } = this.#deps;
@@ -207,15 +211,16 @@ export class FileUploader {
       ...wanting.map(([device]) => [device]),
       ...(isOffered ? recipients.without(offer) : []),
     ];
-    // [FILE-5] Offering a known root must not get a file from another pool uploaded to this pool's mailbox.
+    // [FILE-5] The file must have reached this device through this pool. Otherwise a member who knows only the hash of
+    // a file from another pool could offer it here, and get it uploaded.
     if (lacking.length === 0 || !openPool.files.hasCome(entry.id)) return 'none';
     if (isOffered && openPool.isHidden) return 'away';
     return lacking.some((devices) => devices.every(recipients.isAway)) ? 'away' : 'online';
   }
 
   /**
-   * [BOX-24] Returns whether the mailbox points to a backup that will not deliver the file. The file's author may be
-   * offline for a long time.
+   * [BOX-24] Returns whether the mailbox says that the file is in the backup, although it is not. Other devices then
+   * upload the file, because its author may stay offline for a long time.
    */
   #isStranded(offer: OfferedFile): boolean {
     return (

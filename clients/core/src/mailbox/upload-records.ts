@@ -56,7 +56,10 @@ export function lifeOf(
   return Math.floor(Math.min(maxMs, leftMs));
 }
 
-/** [BKP-4] Returns the `writtenMs` of an item with the given records, or 0 if a retention limit would delete none of them. */
+/**
+ * [BKP-4] Returns the time by which the backup applies a retention limit to an item with these records: that of the
+ * oldest message, rounded up to the hour. Returns 0 if none of the records can expire.
+ */
 export async function writtenMsOf(
   openPool: OpenPool,
   records: readonly StoredRecord[],
@@ -83,7 +86,7 @@ export class RecordUploader {
     this.#skipped.clear();
   }
 
-  /** Resets the upload counts. Call this when earlier uploads were deleted on purpose, so that repeating them is not wasteful. */
+  /** Resets the daily limit on repeated uploads. Call this when earlier uploads were deleted on purpose, not lost. */
   forgetUploads(): void {
     this.#counts.clear();
   }
@@ -124,8 +127,8 @@ export class RecordUploader {
   async #nextRun(logKey: string): Promise<Run | undefined> {
     const { openPool, namespace, needs } = this.#deps;
     const { logs } = openPool;
-    // [BOX-20] Records that await a ruling are uploaded too. Readers store nothing beyond the end that a removal has
-    // set, and the people who may rule are asked about such records.
+    // [BOX-20] A removed author's unconfirmed records are uploaded too, so that those who may rule on them see them.
+    // This is safe, because readers do not store such records.
     const awaiting = logs.ends.removalEndOf(logKey) ? logs.unconfirmed.awaitingRuling() : [];
     const length = awaiting.find(([key]) => key === logKey)?.[1] ?? logs.confirmedLength(logKey);
     const loose = logs.confirmedLooseOf(logKey).map((record) => rangeOf({ records: [record] }));
@@ -161,23 +164,23 @@ export class RecordUploader {
   }
 
   /**
-   * [BKP-9] Each late member needs all headers under a new key. In a backup the upload waits, so that members who join
-   * within a day share one copy.
+   * [BKP-9] Whenever a member joins from whom the history is hidden, all record headers must be uploaded again under a
+   * new key. In a backup that waits until no such member has joined for a day, so that several share one copy.
    */
   #awaitsMoreJoins(logKey: string): boolean {
     const { openPool, namespace, keys, needs } = this.#deps;
     if (!namespace.isBackup || needs.isOwn(logKey) || openPool.members.all().size <= FEW_MEMBERS)
       return false;
-    // An owner does not wait, because the retention limit that the owner writes hides the items that contain the
-    // headers.
+    // An owner does not wait under a retention limit. Once it sends the limit, the server hides the expired items, and
+    // their headers must have been uploaded separately by then.
     if (openPool.isOwner && this.#hasTimeLimit) return false;
     return openPool.deps.session.nowMs() < keys.rules.lastLateJoinMs + DAY_MS;
   }
 
   #missing(logKey: string, layer: Layer, needed: readonly Range[]): readonly Range[] {
     const { openPool, index, keys, needs } = this.#deps;
-    // For this device's own logs, only its own account's streams count. Another member's stream may be junk, and the
-    // author must be able to say that a message is stored.
+    // For this device's own logs, only its own account's uploads count. Another member's copy may be invalid, and the
+    // author must be sure before showing a message as uploaded.
     const isTrusted = ({ stream }: Source) =>
       !needs.isOwn(logKey) || toHex(stream.account) === openPool.userId;
     const hasHeaders = (source: Source) =>
@@ -213,8 +216,8 @@ export class RecordUploader {
   }
 
   /**
-   * Returns the newest of the given records that expire at about the same time. An item expires with its earliest body,
-   * which deletes its other records too.
+   * Returns the newest of the given records that expire at about the same time. Only those can share an item, because
+   * the whole item is deleted when its first message expires.
    */
   async #expiringTogether(records: readonly StoredRecord[]): Promise<readonly StoredRecord[]> {
     if (!this.#hasTimeLimit) return records;
@@ -237,14 +240,14 @@ export class RecordUploader {
   }
 
   /**
-   * [BOX-9] Returns the `before` of the key for uploading a record with its body. Returns undefined if the record goes
-   * only into the `headers` layer.
+   * [BOX-9] Returns the `before` to pass to `forEncryption`, which keeps the record's body from members who may not see
+   * it. Returns undefined if only the record's header should be uploaded.
    */
   async #beforeFor(record: StoredRecord, lacking: readonly Need[]): Promise<number | undefined> {
     const { openPool, namespace, keys, needs } = this.#deps;
     const { header, wire, logKey } = record;
-    // A record whose body is missing is skipped, because another device may have the body. The exceptions are a
-    // retracted body, which nobody needs, and a body that its author has deleted, which will never arrive.
+    // If this device lacks the body, it leaves the upload to a device that has it. It does upload the bare record if
+    // the body is gone for good, because it was retracted or its author has deleted it.
     const isGone =
       needs.isOwn(logKey) && !namespace.isBackup
         ? openPool.logs.isDeleted(record)

@@ -4,7 +4,7 @@ export const REQUEST_TIMEOUT_MS = 8_000;
 /** An idempotent request is tried at most this many times, on different nodes. */
 export const REQUEST_TRIES_MAX = 3;
 export const REQUESTS_PENDING_MAX = 256;
-/** A signal that the node has not refused within this time counts as forwarded. */
+/** A WebRTC signaling message counts as forwarded if the node has not refused it within this time. */
 export const SIGNAL_REFUSAL_MS = 2_000;
 /** If the node sent nothing at all within SIGNAL_REFUSAL_MS, it must answer a ping within this time. */
 export const SIGNAL_SILENCE_MS = 4_000;
@@ -18,8 +18,8 @@ export const HELLO_TIMEOUT_MS = 5_000;
  */
 export const SLOW_HELLO_TIMEOUT_MS = 15_000;
 /**
- * This timeout is long: when thousands of devices reconnect at once, `auth` waits in a queue, and a new socket would start at the
- * end of that queue. Heartbeats notice a dead node.
+ * This timeout is long because, when thousands of devices reconnect at once, a node queues their `auth` requests, and a
+ * retry would start at the back of the queue. A dead node is detected by heartbeats instead.
  */
 export const AUTH_TIMEOUT_MS = 50_000;
 /** After the machine of its node has failed, an idle device is unreachable for HEARTBEAT_MS plus HEARTBEAT_SILENCE_MS. */
@@ -41,8 +41,8 @@ export const RECONNECT_MAX_MS = 8_000;
  */
 export const UNKNOWN_DEVICE_RECONNECT_MAX_MS = 10 * 60_000;
 /**
- * This is the longest pause between reconnects for a device that the servers have lost. The servers' operator may let
- * the device back in at any moment.
+ * This is the longest pause between reconnects if the servers have lost this device's registration, as after a restore.
+ * It is short, because the operator may let the device back in at any moment.
  */
 export const FORGOTTEN_DEVICE_RECONNECT_MAX_MS = 60_000;
 /** The view reports for this long that a node is running again. */
@@ -79,30 +79,32 @@ export const CONNECTIONS_REMEMBERED_MAX = 256;
  */
 export const OFFERS_PER_MINUTE_MAX = 30;
 export const PEER_PING_MS = 10_000;
-/** In a larger mesh, a device with fewer than this many direct connections looks for spare neighbours. */
+/** In a pool too large for a full mesh, a device with fewer direct connections than this tries extra neighbours. */
 export const DIRECT_NEIGHBOURS_MIN = 3;
 /** Once this many devices could not be reached, spare neighbours are tried one at a time. */
 export const SPARES_TRIED_QUICKLY = 48;
-/** A connection that neither side wants is closed once it has carried no file and no circuit for this long. */
+/** A connection that neither side needs any more is closed once it has carried no file and no circuit for this long. */
 export const UNWANTED_CONNECTION_MS = 60_000;
 /**
  * A connection that has carried no records, files or circuits for this long is idle. An idle connection can be replaced
  * at the connection limit, and lets its pool sleep.
  */
 export const IDLE_CONNECTION_MS = 10_000;
-/** A device that had to give up a connection against its will replaces no other connection for this long. */
+/**
+ * A peer whose connection was closed to make space cannot displace another connection for this long. Otherwise peers
+ * would keep displacing each other.
+ */
 export const GIVEN_WAY_MS = 120_000;
 /** A device tells its neighbours of changed connections after this delay, multiplied by its number of connections in the pool. */
 export const NEIGHBOURS_DELAY_MS = 20;
 /** This device forwards at most this many signals and circuit offers per minute for one neighbour. */
 export const PASSED_PER_MINUTE_MAX = 400;
 /**
- * This device accepts from one neighbour at most this many signals and circuit offers per minute that are addressed to
- * itself. The limit is higher than PASSED_PER_MINUTE_MAX, so that no single sender can use up a relay's whole
- * allowance.
+ * Limits the signals and circuit offers per minute that one neighbour may forward to this device. This is higher than
+ * the neighbour's limit per sender, FORWARDED_PER_MINUTE_MAX, so that a single sender cannot use it all up.
  */
 export const BROUGHT_PER_MINUTE_MAX = 2_400;
-/** A device in a larger mesh checks this often whether a requested file has no source. */
+/** In a pool too large for a full mesh, a device checks this often for wanted files that no connected peer has. */
 export const LOCATE_CHECK_MS = 2_000;
 /** This is the longest pause between two `locate` queries for the sources of a file. */
 export const LOCATE_PAUSE_MAX_MS = 60_000;
@@ -115,9 +117,12 @@ export const LOCATES_PER_MINUTE_MAX = 120;
 export const ASKER_KEPT_MS = 30_000;
 export const ASKERS_MAX = 4;
 
-/** Two devices that have no direct connection after this time try a circuit. A later direct connection replaces the circuit. */
+/**
+ * Two devices that have no direct connection after this time try a circuit: an encrypted tunnel through a third device.
+ * A later direct connection replaces the circuit.
+ */
 export const CIRCUIT_AFTER_MS = 1_000;
-/** This delay replaces CIRCUIT_AFTER_MS in a larger mesh, where other devices forward messages anyway. */
+/** Replaces CIRCUIT_AFTER_MS in a pool too large for a full mesh, where other devices forward messages anyway. */
 export const CIRCUIT_AFTER_LARGE_MS = 4_000;
 export const CIRCUIT_ANSWER_MS = 4_000;
 /** A circuit stays open this long beside the direct connection that replaces it, so that no transfer pauses. */
@@ -129,7 +134,7 @@ export const CIRCUIT_PING_MS = 5_000;
 export const CIRCUIT_LATE_MS = 10_000;
 /** A circuit ends if for this long no ping is answered, or none of the announced bulk frames arrives. */
 export const CIRCUIT_SILENCE_MS = 30_000;
-/** A circuit gets a new key after this many bytes of a lane, and after CIRCUIT_KEY_MS. */
+/** Each lane (channel) of a circuit gets a new key after this many bytes, and after CIRCUIT_KEY_MS. */
 export const CIRCUIT_KEY_BYTES = 1024 ** 3;
 export const CIRCUIT_KEY_MS = 60 * 60_000;
 /** At most this many received bytes of a lane may wait for decryption. */
@@ -144,7 +149,7 @@ export const RELAYED_CIRCUITS_MAX = 64;
 export const ALWAYS_ON_RELAYED_CIRCUITS_MAX = 512;
 /** A relay ends a circuit that has carried nothing for this long. A circuit in use is never idle, because it carries pings. */
 export const RELAY_IDLE_MS = 40_000;
-/** A relay gives no credit while the outgoing connection has more than this many bytes to send. */
+/** A relay grants no flow-control credit while its outgoing connection has more than this many bytes queued. */
 export const RELAY_BUFFER_HIGH_BYTES = 512 * 1024;
 /** A relay accepts no new circuit to a connection that has more than this many bytes of blocks to send. */
 export const RELAY_BUFFER_MAX_BYTES = 2 * 1024 * 1024;
@@ -153,14 +158,14 @@ export const RELAY_BYTES_PER_DAY = 5_000_000_000;
 export const PHONE_RELAY_BYTES_PER_DAY = 500_000_000;
 export const ALWAYS_ON_RELAY_BYTES_PER_DAY = 100_000_000_000;
 
-/** After this many strikes (broken promises) within STRIKES_KEPT_MS, a source, relay or neighbour is not used for a while. */
+/** A file source, relay or neighbour that fails this many times ("strikes") within STRIKES_KEPT_MS is suspended. */
 export const STRIKES_MAX = 3;
 export const STRIKES_KEPT_MS = 10 * 60_000;
 /** Requests that fail within this time count as one strike, because they have the same cause. */
 export const STRIKE_PAUSE_MS = 3_000;
 /**
  * A device with too many strikes is first suspended for this long. The time doubles for each further suspension, until
- * the device has had no strike for RESTS_KEPT_MS.
+ * the device has had no strike for SUSPENSIONS_KEPT_MS.
  */
 export const REST_FIRST_MS = 30_000;
 export const REST_MAX_MS = 16 * 60_000;

@@ -1,6 +1,5 @@
-// Sends the content of files on one connection: blocks of a pool, reads of a file link, chunks of a shared folder, or
-// slices for a machine nearby. Whatever the format, the sender obeys the user's transfer limits and reports when the
-// buffer is full.
+// Sends file content on one connection, for all features that transfer files: pools, file links, shared folders and
+// transfers to a nearby machine. The sender obeys the user's transfer limits and reports when the buffer is full.
 
 import type { Bytes } from '@rockpool/protocol';
 import { BLOCK_FRAME_PAYLOAD_BYTES } from '@rockpool/protocol';
@@ -13,7 +12,7 @@ export interface Outlet {
   bufferedBytes(): number;
 }
 
-/** `send` needs `acquire`, and `maySend` needs `consume`. */
+/** The user's rate limits. `Sender.send` applies them with `acquire`, and `Sender.maySend` with `consume`. */
 type Limits = Partial<Pick<TransferLimitPort, 'acquire' | 'consume'>>;
 
 export class Sender {
@@ -37,8 +36,8 @@ export class Sender {
   ): Promise<boolean> {
     for (let offset = 0; offset < content.length; offset += BLOCK_FRAME_PAYLOAD_BYTES) {
       const piece = content.subarray(offset, offset + BLOCK_FRAME_PAYLOAD_BYTES);
-      // The rate limit is applied to each piece, so that a device that waits for a block keeps receiving data and does
-      // not consider this device silent.
+      // The rate limit applies to each piece, not to the whole content, so that the receiver sees no long pause and
+      // does not time out.
       const queued = this.#limits?.acquire?.('up', piece.length);
       if (queued !== undefined) await queued;
       if (!this.#outlet.send(frameOf(piece, offset))) return false;
@@ -47,8 +46,8 @@ export class Sender {
   }
 
   /**
-   * Returns true and counts the bytes if they may be sent at once. A caller that cannot wait uses this method, and the
-   * limits' `watch` tells it when to ask again.
+   * Returns true, and counts the bytes, if the rate limit allows sending them immediately. This is for callers that
+   * cannot await `send`. `TransferLimitPort.watch` tells them when to try again.
    */
   maySend(bytes: number): boolean {
     return this.#limits?.consume?.('up', bytes) !== false;

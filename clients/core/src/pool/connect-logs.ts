@@ -1,4 +1,5 @@
-// Connects a pool's logs to the open pool, and defines what happens when records arrive, are removed or stop counting.
+// Connects a pool's logs to the open pool. Defines what happens when records arrive or are removed, and when a removal
+// ends a log.
 
 import { toHex } from '@rockpool/protocol';
 import { logOf } from '../base/log.ts';
@@ -70,7 +71,7 @@ function recordEvents(openPool: OpenPool, readers: readonly RecordReader[]) {
   const removeUnread = (record: StoredRecord) => unread.onRemoved(positionOf(record));
   const isHistory = ({ header }: StoredRecord) =>
     openPool.keeping.isHistoryFor(toHex(openPool.self.device), header);
-  // A record that loses its body is removed and stored again, which must not count as a new arrival.
+  // Deleting a record's body removes the record and stores it again, which must not count as a new unread message.
   const removed = new WeakSet<StoredRecord['header']>();
   return {
     onEarly: (record) => {
@@ -109,8 +110,8 @@ function recordEvents(openPool: OpenPool, readers: readonly RecordReader[]) {
     },
     onReplaced: (place, copies) => unread.onReplaced(place, copies),
     onCut: (logKey, length) => {
-      // A log that is only being reread keeps its length and its unread messages. The log also keeps its rules, because
-      // otherwise an earlier time limit would delete messages in the meantime.
+      // A log is also cut just to read it again. Its stored length then stays, and so must its unread messages and its
+      // pool settings. Otherwise an older retention period would apply in the meantime and delete messages.
       const stored = openPool.logs.log(logKey)?.length ?? 0;
       for (const reader of [...readers, entries])
         reader.cut?.(logKey, reader === openPool.rules ? stored : length);

@@ -1,4 +1,5 @@
-// Tells a pool's components when a device announces its program, or withdraws its claim to store copies.
+// Tells a pool's components when a device writes a `program` record. That record names the device's software version,
+// and may revoke its earlier reports of the records and files that it stores.
 
 import type { PoolLogs } from '../records/logs/pool-logs.ts';
 import type { PoolEntries } from './entries/pool-entries.ts';

@@ -12,7 +12,8 @@ export function onPoolChainChanged(openPool: PoolInstance): void {
   const before = members.state;
   const changed = members.poolChanged(newestState(chain));
   entries.addChainEntries(chain, openPool.isLoading);
-  // The aggregations are outdated when the owners change, because who may write and confirm depends on the roles.
+  // When the owners change, edits, reactions and other relations are evaluated again, because the pool's settings may
+  // let only owners write or confirm messages.
   if (rules.current !== DEFAULT_RULES && !authors.hasSameOwnersSince(before))
     entries.aggregations.outdateAll();
   logs.chainChanged();

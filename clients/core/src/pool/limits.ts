@@ -5,8 +5,8 @@ export const INITIAL_RECORDS = 100;
 /** On platforms where pools sleep, a pool that comes onto the screen has at least this many entries in its view. */
 export const ENTRIES_ON_SCREEN_MIN = 500;
 /**
- * At most this many reads are made to find the INITIAL_RECORDS. Each read finds at least the next older entry, even if
- * every entry has a different author.
+ * At most this many store reads are made to load the INITIAL_RECORDS. A read covers one device's log, so with many
+ * authors it may add only one entry.
  */
 export const INITIAL_READS_MAX = 64;
 /**
@@ -25,9 +25,9 @@ export const QUOTE_CHARACTERS_MAX = 200;
 export const ALIASES_KEPT_MAX = 16;
 /** A pool can require at most this many owners to confirm an important message. */
 export const CONFIRMATIONS_MAX = 10;
-/** A pool's time limit for keeping messages can be at most this many days. */
+/** A pool's retention period for messages can be at most this many days. */
 export const KEPT_DAYS_MAX = 3650;
-/** A pool with a time limit checks for expired messages at this interval. */
+/** A pool with a retention period checks for expired messages at this interval. */
 export const EXPIRY_CHECK_MS = 10 * 60_000;
 /**
  * While records are on their way to this device, the check for expired messages is postponed by this time, at most
@@ -37,7 +37,7 @@ export const EXPIRY_PAUSE_MS = 2_000;
 export const EXPIRY_PAUSES_MAX = 150;
 /**
  * While a mailbox or backup has not been read yet, the check for expired messages is postponed at most this many times.
- * The limit is lower, because the device may simply be offline.
+ * This is less than EXPIRY_PAUSES_MAX, because the device may simply be offline.
  */
 export const EXPIRY_NAMESPACE_PAUSES_MAX = 20;
 
@@ -47,28 +47,25 @@ export const DELIVERY_DELAY_MS = 500;
 export const DELIVERY_ENTRIES_MAX = 200;
 
 /**
- * A device that has not been heard of for this long may be lost, so its copies do not count. The device is still sent
- * everything.
+ * A device that has not been heard of for this long may be lost, so it does not count as storing a copy of a message or
+ * file. It still remains a recipient of everything.
  */
 export const SILENT_DEVICE_MS = 90 * 24 * 3600 * 1000;
 /** The time at which a device was last heard of is recorded in steps of this size, so that not every frame writes a row. */
 export const HEARD_STEP_MS = 24 * 3600 * 1000;
 
-/** A pool opens at least this often, so that its status in a mailbox is renewed and expired devices leave its view. */
+/** A sleeping pool wakes this often, to renew this device's status in the mailbox and to unlist expired devices. */
 export const SLEEP_MAX_MS = 14 * 24 * 3600 * 1000;
-/**
- * A sleeping pool with a time limit opens at this interval, to delete expired messages that are older than its newest
- * entries.
- */
+/** A sleeping pool with a retention period wakes at this interval, to delete expired messages in its older history. */
 export const EXPIRY_ASLEEP_MS = 3_600_000;
 /**
- * At most this many headers accompany a selection of records, to connect those records to the ends of their logs. Each
- * header has about 270 bytes.
+ * A selection of records carries at most this many extra headers, which continue the hash links from those records to
+ * the ends of their logs. Each header has about 270 bytes.
  */
 export const LINKING_HEADERS_MAX = 1_024;
 
 /**
- * Users are warned once this share is used up of a limit that the passing of time alone reaches. In a pool of forty
- * members, a year or more then remains.
+ * A pool's chain and its number of logs only ever grow. Owners are warned once either reaches this share of its limit,
+ * which leaves a pool of forty members a year or more.
  */
 export const LIMIT_WARNING_SHARE = 0.9;

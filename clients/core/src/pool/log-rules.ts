@@ -56,8 +56,8 @@ export function logRules(openPool: PoolWithChains) {
 }
 
 /**
- * [REC-8] Returns the state after the newest join, or after the genesis. A message cites no later chain entry, so that
- * the message reaches a member who has no server from which to read that entry.
+ * [REC-8] Returns the chain's state after the newest join, or after the genesis. Messages cite this entry rather than
+ * the newest one, so that a member who cannot reach a server to fetch newer entries can still verify them.
  */
 function newestJoin(chain: PoolChain | undefined) {
   return chain?.states.findLast(

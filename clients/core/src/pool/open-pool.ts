@@ -1,5 +1,5 @@
-// Defines an open pool as features see it. Every feature gets a BasePool, and names the further interfaces that it
-// needs. No feature can open, wire or close the pool, or reach another feature's plugin.
+// Defines an open pool as features see it. Every feature gets a `BasePool`, and declares which of the wider interfaces
+// below it needs. No feature can open, set up or close the pool, or reach another feature's plugin.
 
 import type { Head, RecordBodies, Ref, SecondBodies, SecondKind } from '@rockpool/protocol';
 import type { Scope } from '../base/scope.ts';
@@ -52,11 +52,11 @@ export interface BasePool {
   readonly isOwner: boolean;
   /** True if this pool is "My devices". */
   readonly isOwn: boolean;
-  /** True while a forked chain stops the pool. */
+  /** True while sending is blocked, because a chain has forked or has an entry that this version cannot read. */
   readonly isSendingPaused: boolean;
-  /** True while the pool is open only to be read, as for a search, and nothing has happened in it since it fell asleep. */
+  /** True if a sleeping pool was opened only to be read, as for a search, and nothing has happened in it since. */
   readonly isPassive: boolean;
-  /** True if this device may be stopped at any moment, so that no work should be delayed. */
+  /** True while the page is hidden. The browser may then stop it at any moment, so no work should be delayed. */
   readonly isHidden: boolean;
   readonly members: Members;
   readonly people: People;
@@ -91,11 +91,11 @@ export interface PoolWithMessages extends BasePool {
   message(id: string): Promise<{ entry?: Entry | undefined; record?: StoredRecord }>;
   /** Resolves with the record of an entry, or with undefined if the entry comes from the pool's chain. */
   record(entry: string): Promise<StoredRecord | undefined>;
-  /** Resolves once the entries include all whispers and all file offers, except the settled offers that a start skips. */
+  /** Resolves once all whispers and file messages are loaded, except old files with nothing left to transfer. */
   allEntries(): Promise<PoolEntries>;
-  /** [FILE-26] Works like `allEntries`, but also reads the settled offers, which takes time in a pool with many files. */
+  /** [FILE-26] Like `allEntries`, but also loads the old file messages, which is slow in a pool with many files. */
   allFiles(): Promise<PoolEntries>;
-  /** Keeps the newest value that the pool's records give each name. Must be called while the plugin is created. */
+  /** Returns a map with the newest value per key that `rule` reads from records. Call it while creating the plugin. */
   newestRecords<Value>(rule: NewestRule<Value>): NewestRecords<Value>;
   /** Writes a record to the first log, and returns the id of its entry. */
   write<K extends 'text' | 'file' | 'profile' | 'pool'>(
@@ -122,13 +122,13 @@ export interface PoolWithPeers extends BasePool {
   readonly away: AwayDevices;
   /** Returns an unexpired device of a member, by its id in hex. */
   device(device: string): MeshDevice | undefined;
-  /** Ends the pool's passive state. */
+  /** Clears `isPassive` and emits the `active` event, after which the pool may contact the servers. */
   activate(): void;
-  /** Returns true if a plugin has something unsent, or else undefined if a plugin cannot tell yet. */
+  /** Returns true if any plugin has something to upload, undefined if one cannot tell yet, and false otherwise. */
   hasUnsent(): boolean | undefined;
 }
 
-/** Reaches below the entries, to the devices' logs and to where removals have ended them. */
+/** Gives access to the devices' raw logs, and to the lengths at which removals have ended them. */
 export interface PoolWithLogs extends BasePool {
   readonly logs: PoolLogs;
   readonly history: Pick<
@@ -148,7 +148,7 @@ export interface OpenPool extends PoolWithMessages, PoolWithPeers, PoolWithLogs 
     Services | 'sign' | 'refreshChains' | 'followUpRemovalsSoon' | 'pools'
   >;
   readonly personKeys: PersonKeys;
-  /** Resolves with the pool's current instance. This one may have been closed, by sleep or for new keys. */
+  /** Resolves with the pool's current instance, because going to sleep or a key renewal may have closed this one. */
   current(): Promise<OpenPool>;
 }
 

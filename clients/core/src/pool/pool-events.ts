@@ -13,7 +13,7 @@ export type PoolEvents = Pick<EventEmitter<Lifecycle & Updates & UserActions>, '
 interface Lifecycle {
   /** The newest entries are loaded. */
   opened(): void;
-  /** The pool is opened and not passive. Requests to servers should wait for this event. */
+  /** The pool is open for real use, not just to be read as for a search. Requests to servers should wait for this. */
   active(): void;
   /** The page is hidden and may be stopped within a second, so work that waits for a timer must begin at once. */
   hidden(): void;
@@ -38,7 +38,7 @@ interface Updates {
 interface UserActions {
   /** The user has changed a draft. */
   typing(): void;
-  /** A message is being written. A row that a listener puts is stored no later than the message's record. */
+  /** A message is being written. Anything that a listener writes to the store is saved no later than the message. */
   sending(written: Promise<unknown>): void;
   /** A message has been written. With `isUnpushed`, nobody is to get a push about it. */
   sent(entryId: Id, isUnpushed: boolean): void;

@@ -34,7 +34,7 @@ export interface PoolInstanceDeps {
   sign(message: Bytes): Promise<Bytes>;
   /** Refreshes a pool's and a user's chain, each at most every few seconds. */
   refreshChains(pool: Ref, user?: Ref): Promise<void>;
-  /** Called when records or rulings have arrived that may let this device end or correct the logs of a removed device. */
+  /** Schedules a check of whether new records let this device set or correct where a removed device's logs end. */
   followUpRemovalsSoon(): void;
   /** Called when a message may have been deleted. Features must drop the name of the message's file from their lists. */
   onDeleted(): void;

@@ -146,7 +146,7 @@ export class PoolInstance implements OpenPool {
       isUnconfirmed: authors.isUnconfirmed,
       changed: (sinceMs) => this.#onRulesChanged(sinceMs),
     });
-    // The rules read each record first, because the other readers depend on them.
+    // `Rules`, which tracks the pool's settings, gets each record first, because the other readers depend on them.
     this.#readers.push(this.rules);
     this.keeping = new Keeping({
       ...{ scope, writer, session, pool, authors, logs },
@@ -187,7 +187,7 @@ export class PoolInstance implements OpenPool {
     scope.own(this.peers.sync, this.topics, this.history, this.review);
   }
 
-  /** The unread messages are loaded in addition, because a conversation opens at its first unread message. */
+  /** How many entries to load while the pool is off screen. Unread ones are added, because it opens at the first. */
   get #entriesUnshown(): number {
     const { entriesUnshown, entriesShown } = this.deps;
     return entriesUnshown + (entriesUnshown < entriesShown ? this.unread.view().unread : 0);
@@ -223,8 +223,8 @@ export class PoolInstance implements OpenPool {
 
   #createHistory(): StoredHistory {
     return new StoredHistory({
-      // [CHAT-7] A chat that a third person has joined needs all offers, because only the offers tell which of its
-      // files are private.
+      // [CHAT-7] A private chat that a third person has joined loads all its file messages, because only they tell
+      // which files date from the private chat.
       needsAllFiles: () => !!(this.deps.platform.readsAllFiles || this.authors.openedChat),
       swarm: this.deps.swarm,
       scope: this.scope,
@@ -242,7 +242,7 @@ export class PoolInstance implements OpenPool {
 
   #onExpired(beforeMs: number): void {
     for (const id of this.entries.removeBefore(beforeMs)) this.unread.onRemoved(recordPlace(id));
-    // Bodies that were refused as too old may be wanted again.
+    // The retention period may have become longer, so message bodies that were refused as expired may be wanted again.
     this.peers.sync.onRulesChanged();
     this.history.onStartChanged();
     this.deps.onDeleted();
@@ -284,8 +284,8 @@ export class PoolInstance implements OpenPool {
   }
 
   /**
-   * [CON-8] Logs with this user's whispers keep their lengths under every device id, because whether a device can read
-   * a whisper depends on the keys with which it received the whisper.
+   * Drops the log lengths that devices reported under their former ids. [CON-8] Logs with this user's whispers are
+   * exempt, because whether a device can read a whisper depends on which keys it had when it received the whisper.
    */
   #dropRepeatedLengths(): void {
     const hasOwnWhispers = (logKey: string) =>
@@ -347,9 +347,9 @@ export class PoolInstance implements OpenPool {
   }
 
   /**
-   * [REC-10] Ends the logs of keys that were renewed. If the keys had been renewed before, this store is an old backup:
-   * the logs have ended already, and an earlier end would hide their later records from any device that gets that end
-   * first.
+   * [REC-10] Closes the logs of this device's old keys after a key renewal. It does nothing if the same keys were
+   * renewed once before, which means that the store was restored from a backup. The logs are then closed already, and
+   * closing them at the backup's shorter lengths would hide their later records from devices that learn of that first.
    */
   async closeLogs(): Promise<void> {
     if (!this.members.isRenewedTwice(this.deviceId)) await this.logs.close();
@@ -381,8 +381,8 @@ export class PoolInstance implements OpenPool {
   }
 
   /**
-   * Returns true if the pool must stay open and connected. An active announcement counts, because announcements travel
-   * only between connected devices.
+   * Returns true if the pool must stay open and connected. That includes any live announcement, such as that of a call,
+   * because announcements travel only between connected devices.
    */
   get isBusy(): boolean {
     if (this.topics.announced().some((topic) => topic !== 'away')) return true;
@@ -511,7 +511,7 @@ export class PoolInstance implements OpenPool {
     return this.#view.current();
   }
 
-  /** Returns the view for the listeners. The view's late entries are not repeated in the next view. */
+  /** Returns the view for the engine's subscribers, and resets its `late` list, so that those entries appear once. */
   publishView(): PoolView {
     const view = this.view();
     this.entries.window.onPublished();

@@ -51,8 +51,8 @@ export interface PoolForPeers {
 
 export class PoolPeers {
   /**
-   * The devices (hex ids) that have sent their vectors since this device came online. The set is replaced whenever it
-   * changes.
+   * The devices (hex ids) that have reported their log lengths since this device came online. Each change creates a new
+   * set, so that callers can compare by identity.
    */
   met: ReadonlySet<string> = new Set();
   readonly sync: PoolSync;
@@ -80,8 +80,8 @@ export class PoolPeers {
       pool,
       device: openPool.deviceId,
       recipients,
-      // Other people's second logs count only up to their last whisper, because nobody is shown who has received a
-      // reaction. This user's logs count in full, because their whispers may not have been read yet.
+      // In a second log only whispers have a delivery status, so other people's are tracked up to their last whisper.
+      // This user's own are tracked in full, because their whispers may not have been loaded yet.
       lengthOf: (key) =>
         log.isSecond(key) && !isOwn(key)
           ? Math.min(this.#lengthOf(key), openPool.privateMessages?.endOf(key) ?? 0)
@@ -165,15 +165,15 @@ export class PoolPeers {
   }
 
   /**
-   * [CHAT-7] Returns true if the file belongs to the former private chat and must be withheld from this peer. A third
-   * person may know the ids of the chat's files, because releases up to 0.3.0 passed them on.
+   * [CHAT-7] Returns true if the pool began as a private chat, the file dates from then, and the peer joined later.
+   * Such a peer may know the file's id, because releases up to 0.3.0 passed the ids on.
    */
   #isPrivateFrom({ user }: Peer, fileId: string): boolean {
     const { keeping, entries, history } = this.#openPool;
     if (keeping.chatClosedTo(user) === undefined) return false;
     const offers = entries.files.offersOf(fileId);
-    // A file without an offer may belong to a shared folder, which is not private. But the file is withheld while its
-    // offer may be among the unread records.
+    // A file that is in no message may belong to a shared folder, which is not private. But its message may just not be
+    // loaded yet, so the file is withheld until all records are loaded.
     if (offers.length === 0) return history.isReading || history.hasUnreadFiles;
     return offers.every((it) => keeping.isPrivate(it));
   }

@@ -1,5 +1,5 @@
-// Defines what a feature adds to one open pool. The pool asks its plugins in the order of the list of features. What a
-// feature only needs to hear of is in pool-events.ts.
+// Defines what a feature adds to one open pool. The pool calls its plugins in the order of features.ts. Events, to
+// which a feature only listens, are in pool-events.ts.
 
 import type { Bytes } from '@rockpool/protocol';
 import type { Peer, PeerHandlers } from '../net/mesh/peer.ts';
@@ -15,9 +15,9 @@ export interface PoolPlugin extends Receiver, ViewSource, PendingWork, LeavingRu
   stop?(): void;
 }
 
-/** Takes the pool's records, and the frames of its devices. */
+/** The part of a plugin that receives the pool's records and the frames of connected devices. */
 interface Receiver {
-  /** These readers get each record after the pool's rules have read it, and before it becomes an entry. */
+  /** These readers get each record after it has been applied to the pool's settings, and before it becomes an entry. */
   readonly readers?: readonly RecordReader[];
   readonly aggregator?: Aggregator;
   /** At most one feature may provide private messages. */
@@ -41,16 +41,13 @@ interface ViewSource {
   summary?(pool: PoolView): PluginSummary;
 }
 
-/** Says what is still to be done, which decides when the pool may sleep and when the client may quit. */
+/** Reports a plugin's unfinished work, which decides when the pool may sleep and when the client may quit. */
 interface PendingWork {
   /** Returns true if the pool must stay open and connected. */
   isBusy?(): boolean;
   /** Returns true if the pool must stay open. Work that finishes within a second or two of an event need not be reported. */
   hasWork?(): boolean;
-  /**
-   * Returns true if the plugin waits for something that any other device may have, so that this device should connect
-   * to each device once.
-   */
+  /** Returns true if the plugin lacks data that any other device may have. This device then connects to each once. */
   isLacking?(): boolean;
   /**
    * Returns true if something that the user has sent in this pool has not been uploaded to a server yet, or undefined

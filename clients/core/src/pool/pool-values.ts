@@ -18,32 +18,32 @@ import {
 import type { SharedValues } from '../identity/values/shared-values.ts';
 import type { Ignored } from '../view/pool.ts';
 
-/** This many hex digits of a random id are enough to tell it from one user's other ids. */
+/** Keys use only this many hex digits of an id, which is enough to be unique among the ids that one user has. */
 export const SHORT_ID_DIGITS = 16;
 const listedSchema = map({ name: text(FULL_NAME_BYTES_MAX) });
 const placeSchema = map({ v: oneOf(1), place: oneOf('pinned', 'archived') });
 const ignoredSchema = oneOf('muted', 'blocked');
 const bitSchema = oneOf(0, 1);
-/** This many runs of read messages fit into a shared value. Messages in any further runs stay unread on the other devices. */
+/** A shared value holds this many ranges of read messages. Any others stay unread on the user's other devices. */
 const READ_RUNS_MAX = 300;
 /**
- * [OWN-13] A section is filled only to this point, to keep space for the read markers that other devices add at the
- * same time.
+ * [OWN-13] Shared values are grouped in sections of limited size. A section gets at most this many read markers, to
+ * leave room for those that the user's other devices add concurrently.
  */
 const READ_MARKERS_PER_SECTION = 0.9 * SHARED_SECTION_VALUES_MAX;
 const readRunsSchema = array(tuple(text(128), uint(), uint()), READ_RUNS_MAX);
 
 type ReadRuns = readonly (readonly [logKey: string, from: number, to: number])[];
 
-/** [PER-15] */
+/** [PER-15] This section of the shared values has the times by which the list of pools is sorted. */
 export const ORDER_SECTION = 'order';
 
-/** The key is a shortened id, because a key with the whole id would wake the pool on the user's other devices. */
+/** The id is shortened, because changing a value whose key starts with the full id wakes that pool on other devices. */
 export function orderKey(pool: string): string {
   return pool.slice(0, SHORT_ID_DIGITS);
 }
 
-/** Returns the pools that the user's devices have listed. */
+/** Returns the user's list of pools, which their devices share. */
 export function listedPools(values: SharedValues): readonly Ref[] {
   return values.keys('pool').flatMap((key) => {
     const id = fromHex(key);
@@ -74,7 +74,7 @@ export class PoolValues {
     );
   }
 
-  /** Returns the name under which another device of the user has listed the pool. */
+  /** Returns the pool's name as it is stored in the list of pools that the user's devices share. */
   get listedName(): string | undefined {
     return this.shared.get('pool', this.#pool, listedSchema)?.name || undefined;
   }
@@ -87,7 +87,7 @@ export class PoolValues {
     return this.shared.version(ORDER_SECTION, orderKey(this.#pool));
   }
 
-  /** [OWN-12] */
+  /** [OWN-12] Returns whether the user has pinned or archived the pool in their list of pools. */
   get listPlace(): 'pinned' | 'archived' | undefined {
     return this.shared.get('list', this.#pool, placeSchema)?.place;
   }
@@ -130,7 +130,7 @@ export class PoolValues {
     return this.shared.get('ignored', `${this.#pool}.${user}`, ignoredSchema) !== undefined;
   }
 
-  /** A block is stored under the pool in which it was made, but can be lifted from any pool. */
+  /** Blocking a user is stored under the pool in which it was done, but can be undone from any pool. */
   async setIgnored(user: string, how: Ignored | undefined): Promise<void> {
     const { shared } = this;
     const own = `${this.#pool}.${user}`;
@@ -147,8 +147,8 @@ export class PoolValues {
   }
 
   /**
-   * Returns how many records of a log the user has read. The read marker is stored as the version of its shared value,
-   * so it cannot go back.
+   * Returns how many records of a log the user has read. That number is stored as the shared value's version number,
+   * where the highest wins, so it can never decrease.
    */
   readLength(logKey: string): number {
     const key = readMarkerKey(logKey);
@@ -164,8 +164,8 @@ export class PoolValues {
   }
 
   /**
-   * [OWN-13] Read markers may fill several sections, because each key renewal of a member's device needs one more
-   * marker. The last name returned is of a section that does not exist yet.
+   * [OWN-13] Returns the names of the sections with this pool's read markers, followed by the next unused name. There
+   * may be several, because each log needs a marker, and each key renewal of a member's device starts new logs.
    */
   #readMarkerSections(): readonly string[] {
     const names = [this.#readMarkerSection];
@@ -175,8 +175,8 @@ export class PoolValues {
   }
 
   /**
-   * Returns the runs of messages that the user has read beyond the read markers. Each device has its own value, so that
-   * no device overwrites another's runs.
+   * Returns the ranges of messages that the user has read beyond the read markers. Each device stores its ranges in a
+   * shared value of its own, so that no device overwrites another's.
    */
   readRuns(): ReadRuns {
     const keys = this.shared.keys('shown').filter((key) => key.startsWith(this.#pool));
@@ -190,7 +190,7 @@ export class PoolValues {
   }
 }
 
-/** The key includes the device id, because a member could choose the same incarnation as the log of another member. */
+/** The key includes the device id, because a member could give their log the same id (incarnation) as another's. */
 function readMarkerKey(logKey: string): string {
   return logKey
     .split('/')

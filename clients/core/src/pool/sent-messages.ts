@@ -1,5 +1,5 @@
-// Remembers, by their `sendId`, which messages are stored. A client that has stopped cannot know whether its messages
-// were stored, and sends them again.
+// Remembers the `sendId` of each stored message, so that no message is stored twice. A client that was interrupted
+// cannot know whether its last messages were stored, and sends them again.
 
 import { KeyedQueues } from '@rockpool/async/serial-queue';
 import { utf8 } from '@rockpool/protocol';
@@ -17,7 +17,7 @@ interface Sent {
   readonly entryId: Id;
 }
 
-/** One instance serves all pools, because a private chat may send the repeated message through another pool. */
+/** One instance serves all pools, because a message to a private chat may go to a different pool when it is resent. */
 export class SentMessages {
   readonly #store: StorePort;
   /** The stored messages by `sendId`, oldest first. */

@@ -1,5 +1,5 @@
-// [WEL-2] Selects the standing records, which a device without any of a pool's logs needs in order to show the pool
-// correctly and to notify its members.
+// [WEL-2] Selects a pool's standing records: those that stay in force, such as names, pictures and settings. A device
+// that has none of the pool's logs yet needs them to show the pool correctly and to notify its members.
 
 import { toHex, type WireRecord } from '@rockpool/protocol';
 import { kindPropertiesOf } from '@rockpool/protocol/conversation';
@@ -19,8 +19,8 @@ export function isStanding({ header }: StoredRecord): boolean {
 }
 
 /**
- * Returns the standing records, the most important first. Any prefix of the list takes effect when it is passed to
- * `PoolSync.receive`.
+ * Returns the records that stay in force, the most important first. The list may be cut off anywhere: the remaining
+ * records still take effect when they are passed to `PoolSync.receive`.
  */
 export async function standingRecords(openPool: OpenPool): Promise<readonly WireRecord[]> {
   return (await storedStandingRecords(openPool)).map(({ wire }) => wire);
@@ -51,19 +51,19 @@ export async function storedStandingRecords(openPool: OpenPool): Promise<readonl
   return withoutOverruled(linked, newest);
 }
 
-/** Settings are ordered by the chain entry that they cite, and only then by their time. */
+/** Returns a sort key that orders settings by the chain entry that they cite, which takes priority over their time. */
 function citedBySetting({ header }: StoredRecord): number {
   return header.kind === 'setting' ? header.poolSeq : -1;
 }
 
 /**
- * Returns a record's subject; of the records with the same subject, only the newest counts. Returns undefined for a
- * record that has no effect.
+ * Returns a key for what a record sets, such as one user's name. Of the records with the same key, only the newest
+ * counts. Returns undefined for a record that has no effect.
  */
 function subjectOf({ authors, members }: OpenPool, record: StoredRecord): string | undefined {
   const { kind } = record.header;
   const [body, user] = [secondBodyOf(record), authors.authorOf(record)];
-  // Every setting is a subject of its own, because earlier settings say what has expired, and from whom the history is
+  // Every setting gets its own key, because replaced settings still say what has expired, and from whom the history is
   // hidden.
   if (kind === 'setting') return authors.isByOwner(record) ? toHex(record.id) : undefined;
   if (kind === 'pool') return kind;
@@ -77,8 +77,8 @@ function subjectOf({ authors, members }: OpenPool, record: StoredRecord): string
 }
 
 /**
- * Strips the body of a setting whose replacement is left out, so that the old setting does not count again. `all` has
- * the newest record first.
+ * Strips the body of a setting if a newer setting with the same key is missing from `kept`, because the receiver would
+ * take the old value for the current one. `all` has the newest record first.
  */
 function withoutOverruled(kept: readonly StoredRecord[], all: readonly StoredRecord[]) {
   const ids = new Set(kept.map(({ id }) => toHex(id)));
@@ -102,9 +102,9 @@ export async function recordToPassOn(
 }
 
 /**
- * [CLI-22] In a log that a removal has ended, a loose record counts only if it chains back from the end. So each such
- * record is placed after the headers that follow it in its log, or is left out if those headers are too many or not
- * stored here.
+ * [CLI-22] In a log that a removal has ended, a receiver accepts a loose record only if it can follow the hashes from
+ * the log's end back to that record. So this function puts the headers in between before each such record. The record
+ * is left out if those headers are too many, or are not stored here.
  */
 export async function withLinkingHeaders(
   openPool: OpenPool,

@@ -1,5 +1,5 @@
-// Writes a text or a file offer, either with the author's relations about it or as a whisper. Each function refuses
-// what the other devices would ignore.
+// Writes a text or a file offer, either as a whisper or together with its relations, such as a reply or mentions. The
+// functions refuse to write anything that other devices would ignore.
 
 import type { Bytes } from '@rockpool/protocol';
 import { type FileBody, fromHex, MESSAGE_TEXT_BYTES_MAX, utf8 } from '@rockpool/protocol';
@@ -50,16 +50,16 @@ export type WriteMessage = (
 ) => Promise<ActionResult<{ readonly entryId: Id }>>;
 
 /**
- * Checks that the message may be sent before its content is needed, because reading a file takes long. With `isQuiet`,
- * the pool emits no event about the message. With `isUnpushed`, no push is sent.
+ * Checks that a message may be sent, and returns the function that writes it. The check is a separate step so that it
+ * can fail before a large file is read. With `isQuiet`, the pool emits no event about the message. With `isUnpushed`,
+ * no push is sent.
  */
 export async function prepareMessage(
   openPool: PoolWithMessages,
   { replyTo, mentions, whisperTo, sendId, notifiesMe = false }: Addressed,
   { isQuiet = false, isUnpushed = false } = {},
 ): Promise<ActionResult<WriteMessage>> {
-  // The check for an already stored message comes first, because the rules may have changed since the message was
-  // stored.
+  // A repeat of a stored message must succeed even if the user may no longer write, so it is checked first.
   const earlier = await openPool.sent.find(sendId);
   if (earlier !== undefined) return succeeded(async () => succeeded({ entryId: earlier }));
   const recipient =

@@ -7,7 +7,7 @@ export const VECTOR_DELAY_MS = 80;
 export const WANT_TIMEOUT_MS = 1_000;
 /** A device that has sent none of the records that it announced is asked again at this interval. */
 export const SILENCE_CHECK_MS = 10_000;
-/** Once a device has left this many silence checks unanswered, each unanswered check is a strike against its score. */
+/** Once a device has ignored this many requests for records that it announced, each ignored request is a strike. */
 export const SILENT_CHECKS_MAX = 5;
 /** At most this many frames of one peer wait to be verified. */
 export const INBOX_FRAMES_MAX = 2_048;
@@ -23,8 +23,8 @@ export const PAGES_ASKED_MAX = 16;
  */
 export const PAGE_TIMEOUT_MS = 30_000;
 /**
- * A device asks for at most this many early records of one log, which are shown before the older records arrive. Newer
- * records are requested regardless.
+ * A device stops fetching a log backwards from its newest record once it has this many early records. It still fetches
+ * records that are added to the log later.
  */
 export const EARLY_RECORDS_PER_LOG_MAX = 256;
 /** A pool keeps about this many bytes of early records in memory. Above the limit, the device asks for no more early records. */
@@ -36,11 +36,14 @@ export const EARLY_BYTES_MAX = 8 * 1024 * 1024;
 export const LOOSE_BYTES_MAX = 8 * 1024 * 1024;
 /** One person's share of LOOSE_BYTES_MAX, which is enough for a few thousand messages. */
 export const LOOSE_BYTES_PER_AUTHOR_MAX = 2 * 1024 * 1024;
-/** A shorter run of records is verified record by record, which costs less than the row that marks a run as unverified. */
+/**
+ * From this many consecutive records on, only the last signature is verified on arrival. For fewer records, verifying
+ * all signatures costs less than storing the row that marks them as unverified.
+ */
 export const RUN_RECORDS_MIN = 8;
 /** The maximum number of logs in a pool. Each device of each member has a log, and the logs of expired devices stay. */
 export const RECORD_LOGS_MAX = 16_384;
-/** A device starts another log only after its store was rolled back or its clock was far ahead. */
+/** This is ample. A device rarely starts another log: after its store was rolled back or its clock was ahead. */
 export const RECORD_LOGS_PER_DEVICE_MAX = 64;
 
 /**
@@ -48,7 +51,7 @@ export const RECORD_LOGS_PER_DEVICE_MAX = 64;
  * less than 1 MiB. Bodies over the limit are fetched again after a restart.
  */
 export const BODY_BYTES_PER_DAY_MAX = 16 * 1024 * 1024;
-/** The stored bytes are remembered for at most this many pairs of author and day. */
+/** The usage of BODY_BYTES_PER_DAY_MAX is tracked for at most this many pairs of author and day. */
 export const BODY_DAYS_MAX = 10_000;
 /** A device asks for at most this many missing bodies. */
 export const MISSING_BODIES_MAX = 4_096;
@@ -67,5 +70,5 @@ export const HIDDEN_RECORDS_KEPT_MS = 30 * 24 * 3600 * 1000;
 export const RECORDS_PER_READ = 100;
 /** The size of a first, short read, for cases in which a few records may be enough. */
 export const RECORDS_PER_SHORT_READ = 10;
-/** One summary row for the search covers this many records of a log. If the number changes, the rows need a new key name. */
+/** The search stores one summary row for this many records of a log. If this changes, the rows need a new key name. */
 export const RECORDS_PER_SUMMARY = 100;

@@ -33,8 +33,8 @@ export interface NewestRule<Value> {
    */
   readonly breaksTiesById?: true;
   /**
-   * If set, the record that cites the later entry of the pool's chain wins, so that a former owner cannot overrule a
-   * later change.
+   * If set, the record that cites the later entry of the pool's chain wins. A former owner must cite an old entry to
+   * count as an owner, and so cannot overrule a later change.
    */
   readonly ordersByLink?: true;
 }
@@ -57,7 +57,7 @@ export class NewestRecords<Value> implements RecordReader {
   readonly #readAgain: () => void;
   readonly #newest = new Map<string, Newest<Value>>();
 
-  /** `readAgain` must add all stored state records once more. */
+  /** `readAgain` must pass all stored `isState` records to `add` again, to restore the previous value. */
   constructor(rule: NewestRule<Value>, readAgain: () => void) {
     this.#rule = rule;
     this.#readAgain = readAgain;

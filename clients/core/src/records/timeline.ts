@@ -1,5 +1,5 @@
-// Keeps the entries of one pool in the order that all devices show: by hybrid time, then device, then seq. The entries
-// stay sorted, so that an insertion costs the same in a long history.
+// Keeps the entries of one pool in the order that all devices show: by hybrid logical time, then device, then seq. Each
+// entry is inserted at its place, so that a long history never has to be sorted again.
 
 import { toHex } from '@rockpool/protocol';
 import { countBefore } from '../base/sorted-index.ts';

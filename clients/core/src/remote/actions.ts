@@ -15,7 +15,7 @@ export interface Shown {
   readonly transfers: readonly Transfer[];
 }
 
-/** `transfers` is excluded, because each tab has its own form of that action. */
+/** `transfers` is excluded, because each tab implements that action itself instead of calling the engine. */
 export type ActionName = Exclude<keyof Declared, 'transfers'>;
 
 /** Says where each action runs for a client of the engine. `ActionRules.remote` explains the values. */

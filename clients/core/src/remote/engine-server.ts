@@ -18,8 +18,8 @@ export class EngineServer implements Backend {
   /** Maps each client to the view that it has received so far. */
   readonly #clients = new Map<Rpc, Shown | undefined>();
   /**
-   * The pool that each visible page shows, with the newest choice last. The engine's own tab has no `Rpc`, so its key
-   * is undefined.
+   * The pool that each visible page shows, the most recently opened last. The engine's own tab has no `Rpc`, so its
+   * key is undefined.
    */
   readonly #seen = new Map<Rpc | undefined, { poolId: Id; isScrolled: boolean }>();
   readonly #unsubscribe: () => void;
@@ -75,7 +75,7 @@ export class EngineServer implements Backend {
     this.#clients.clear();
   }
 
-  /** `isScrolled` is true if the page reports which entries it shows. */
+  /** `isScrolled` means that the page reports which entries it shows. Otherwise the whole pool counts as read. */
   #setSeen(client: Rpc | undefined, poolId: Id | undefined, isScrolled = false): void {
     this.#seen.delete(client);
     if (poolId !== undefined) this.#seen.set(client, { poolId, isScrolled });
@@ -87,7 +87,7 @@ export class EngineServer implements Backend {
   #sendChanges(): void {
     const view = this.view();
     if (view === undefined || this.#clients.size === 0) return;
-    // An opened link and a pairing concern only the tab in which they began.
+    // The link that opened the page (`arrival`) and a pairing (`linking`) belong to the engine's tab, and are not sent.
     const { linking: _pairing, ...shared } = view;
     const shown = { view: { ...shared, arrival: NO_ARRIVAL }, transfers: this.transfers() };
     for (const [rpc, before] of this.#clients) {

@@ -61,7 +61,7 @@ function arrayPatch(before: readonly unknown[], after: readonly unknown[]): Patc
   return isSame ? undefined : { items };
 }
 
-/** Pools and entries have ids, by which they are found when they have moved and changed. */
+/** Items with an `id`, such as pools and entries, are matched by it, even if they have moved and changed. */
 function identityOf(item: unknown): unknown {
   return isPlainObject(item) ? (item['id'] ?? item) : item;
 }

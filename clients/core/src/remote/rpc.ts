@@ -15,14 +15,11 @@ export interface RpcChannel {
 export type Packet = readonly [number: number, message: Message];
 
 type Message =
-  /**
-   * `target` is the name of a function that the other side offers, or the number of a function that the other side has
-   * passed.
-   */
+  /** `target` is the name of a function that the receiver offers, or the number of a callback that it sent earlier. */
   | { readonly call: number; readonly target: string | number; readonly args: unknown }
   | { readonly answer: number; readonly value: unknown }
   | { readonly answer: number; readonly error: string }
-  /** The sender no longer refers to the passed function with this number. */
+  /** The sender has dropped its proxy for the callback with this number, so the receiver can forget the callback. */
   | { readonly release: number }
   /** The sender has missed a message. */
   | { readonly isBroken: true };

@@ -1,5 +1,5 @@
-// Defines what a window and its agent add to the protocol between tabs: the frames on their WebSocket, and the first
-// answer. This module is a separate entry point, so that the first load of the web client does not contain it.
+// A desktop window talks to its agent as a tab talks to the engine's tab. This module adds the encoding for their
+// WebSocket, and the handshake (`Welcome`). A separate entry point keeps it out of the web client's first load.
 
 import { decode, encode, Tokenizer } from 'cborg';
 import { isPlainObject } from './patch.ts';
@@ -26,9 +26,9 @@ export const AGENT_STOPS = 1001;
 /** The result of `welcome`, which a window calls first. */
 export interface Welcome {
   readonly protocol: number;
-  /** The key replaces the token when the page is reloaded, and is valid until the agent stops. */
+  /** After a reload, the page presents this secret instead of the token from its URL. Valid until the agent stops. */
   readonly key: string;
-  /** The agent returns the same proof for each use of `key`, which shows that no other program has taken the agent's port. */
+  /** A secret that is the same for each use of `key`. The page compares it, to notice another program on the port. */
   readonly proof: string;
   /** The address of the web client. */
   readonly origin: string;
@@ -49,8 +49,8 @@ export function encodePacket(packet: Packet): Uint8Array {
 }
 
 /**
- * [ENC-3] Packets have floats, booleans and keys in any order, which the protocol's decoder refuses. So the CBOR
- * library decodes packets, and this tokenizer stops it after `itemsMax` items.
+ * [ENC-3] Returns a tokenizer that stops the CBOR library after `itemsMax` items. Rockpool's own strict decoder cannot
+ * be used for packets, because it refuses floats, booleans and unsorted keys.
  */
 function countingTokenizer(bytes: Uint8Array, itemsMax: number) {
   // The bytes are wrapped in a plain Uint8Array, because the `slice` of a Node.js Buffer would not copy.

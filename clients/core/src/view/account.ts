@@ -17,11 +17,11 @@ export interface Me extends PersonView, Worded<string> {
   /** A warning that this device will be signed out soon, because it could not extend its sign-in. */
   readonly signInWarning?: string;
   /**
-   * Set while the keys of a removed device are still valid, because an earlier version removed the device. `deviceIds`
-   * lists the entries of `devices` that those keys have added since. Current devices already refuse all of them.
+   * Set if nodes still accept the keys of a device that an earlier release removed; `completeRemovals` revokes them.
+   * `deviceIds` are the `devices` that those keys have added since. Up-to-date devices already refuse all of them.
    */
   readonly leftOpen?: { readonly deviceIds: readonly Id[] };
-  /** Set if this device was added by keys that were removed, so that no current device connects to it. */
+  /** Set if this device was added with the keys of a removed device. No up-to-date device connects to it. */
   readonly isRemoved?: true;
   /** The account's devices: this device first, then the others with the newest first. */
   readonly devices: readonly OwnDeviceView[];
@@ -34,7 +34,7 @@ export interface Me extends PersonView, Worded<string> {
   readonly isPaperKeyEnough?: true;
   /** The time at which the paper key last added a device or changed the account, if that was after this device was added. */
   readonly paperKeyUsedMs?: number;
-  /** The time of the paper key's use before `paperKeyUsedMs`, if that use was also after this device was added. */
+  /** When the paper key was used the time before `paperKeyUsedMs`, if that too was after this device was added. */
   readonly paperKeyUsedBeforeMs?: number;
   /** Set if the user recovered the account with the paper key, made no passkey, and has used no passkey since. */
   readonly passkeysMayBeLost?: true;

@@ -25,7 +25,7 @@ export type Arrival =
   | { readonly kind: 'invite'; readonly poolId: Id; readonly names?: InviteNames }
   /** The QR code of a new device was scanned. The device waits to be added to this account. */
   | { readonly kind: 'newDevice' }
-  /** A command asks for a change of the account. `deviceId` is the device to remove. */
+  /** The command line printed the link, for an account change that needs a passkey. `deviceId` is to be removed. */
   | { readonly kind: 'account'; readonly deviceId?: Id }
   /** The link is an invite to a pool of which this user is already a member. */
   | { readonly kind: 'member'; readonly poolId: Id }
@@ -48,8 +48,8 @@ export interface ServerView {
   /** True if the cluster has no administrator yet. */
   readonly unclaimed: boolean;
   /**
-   * The end of the recovery window. Until then, servers that were restored from an older state accept lost changes, but
-   * no new changes.
+   * Set after the servers were restored from a backup. Until this time, they let devices upload the changes that the
+   * backup lacks, and refuse new changes.
    */
   readonly graceEndsMs?: number;
   /** Set if the servers speak a different protocol version than this device. The code is CLIENT_OUTDATED or SERVERS_OUTDATED. */
@@ -64,8 +64,8 @@ export interface ServerView {
    */
   readonly isAccountUnknown?: true;
   /**
-   * Set if the servers lack changes that this device has, perhaps the device itself. The operator can restore those
-   * changes from this device.
+   * Set if the servers have lost changes that this device has, which may include the addition of this device. The
+   * operator can restore those changes from this device.
    */
   readonly isBehind?: true;
   /** Set if the servers' operator has suspended this account. Devices that are connected to each other stay connected. */
@@ -76,11 +76,11 @@ export interface ServerView {
   readonly contact?: string;
   /** The origin that serves the operator's privacy notice at /privacy.html. */
   readonly noticeAt?: string;
-  /** Set if the operator does not want pages to offer `createPaperAccount`. */
+  /** Set if the operator does not want pages to offer signing up with a paper key instead of a passkey. */
   readonly hidesPaperOffer?: true;
   /** Set if the node that this device last connected to lets the device use `administer`. */
   readonly isAdmin?: true;
-  /** Who may create an account, if not everybody with an invite: `admin` (only with a link of the operator) or `everybody`. */
+  /** Who may create an account: `admin` (with the operator's link) or `everybody`. If omitted, an invite is needed. */
   readonly register?: string;
   /** The cluster's current origin, if this device uses a former origin. */
   readonly movedTo?: string;

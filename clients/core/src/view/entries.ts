@@ -48,16 +48,13 @@ export interface Quote {
 /** The optional fields that text entries and file entries share. */
 export interface Aggregations {
   readonly replyTo?: Quote;
-  /**
-   * The members whom the author has tagged. Texts that were stored without tags mention people only by `@` and the name in the
-   * text.
-   */
+  /** The members whom the author has mentioned. If this is omitted, clients look for `@name` in the text instead. */
   readonly mentions?: readonly Id[];
   /** For a whisper, the only member besides the author who can read the message. */
   readonly whisperTo?: PersonView;
   /** True if the text cannot be edited, because other people's answers depend on its wording. */
   readonly isFixed?: true;
-  /** Replaces the message's text in quotes, copies and notifications, because relations have changed what the message says. */
+  /** Used instead of the text in quotes, copies and notifications if that is outdated, as for a cancelled event. */
   readonly shortText?: string;
   /**
    * True if the author wrote or edited the message while silenced, or while only owners could write. Such a message is
@@ -114,7 +111,7 @@ export interface FileEntry extends EntryBase, Aggregations {
     readonly isPaused?: true;
     /** True if the original file that this device offered was moved, changed or deleted. Set only with `onRequest`. */
     readonly isOriginalLost?: true;
-    /** True while this device is still reading from its store which blocks it has, so `state` is not known yet. */
+    /** True while this device is still checking which blocks of the file it stores, so `state` is not known yet. */
     readonly isLoading?: true;
     /** True if the download would start or continue if this device had more free space. */
     readonly lacksSpace?: true;
@@ -152,7 +149,7 @@ export interface FileEntry extends EntryBase, Aggregations {
        * stays at least 1 after the first delivery.
        */
       readonly devices: number;
-      /** Bytes on the recipient's device that has most of the file. */
+      /** The most bytes of the file that any one recipient's device has. */
       readonly bytes: number;
     };
     /** Bytes that this device has sent to others. */

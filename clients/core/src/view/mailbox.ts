@@ -36,12 +36,12 @@ export interface PoolMailbox {
   readonly waitsForKey?: true;
   /** True while the mailbox is being read for the first time since the start, or records are being downloaded from it. */
   readonly isFetching?: true;
-  /** True if the mailbox does not confirm that this device has everything that the person has written. */
+  /** True if this device may lack some of the user's own messages, going by what the mailbox reports. */
   readonly mayLackOwn?: true;
   readonly error?: MailboxError;
   /** The ranges of records that are in the mailbox, for each of this person's logs. `isLeft` reads them. */
   readonly uploaded: Readonly<Record<string, readonly (readonly [from: number, to: number])[]>>;
-  /** The upload state of those files of this person that concern the mailbox. The keys are entry ids. */
+  /** The upload state of each of this person's files that is meant for the mailbox or the backup, by entry id. */
   readonly files: Readonly<Record<Id, MailboxFile>>;
   /** The entries whose files this device lacks and the mailbox has at least in part. Omitted if there are none. */
   readonly listed?: readonly Id[];

@@ -41,7 +41,7 @@ export interface DeviceView {
   readonly isSilent?: true;
   /** The software version that the device last reported. It stays known while the device is offline. */
   readonly version?: string;
-  /** Present if the device is set to join no private chat by itself. */
+  /** The abilities that the device lacks. `chats` means that it is set not to join private chats automatically. */
   readonly lacks?: readonly 'chats'[];
   /** Why the attempts to connect have failed so far, if `path` is `unreachable`. The attempts continue. */
   readonly error?: PathError;
@@ -88,7 +88,7 @@ export interface OpenInviteView {
   readonly expiryMs: number;
 }
 
-/** A problem with a chain, and how serious the problem is. */
+/** A problem with the signed log of an account or of the pool's membership, and how serious it is. */
 export type Alarm = Worded<'message'> & {
   readonly level: 'notice' | 'check' | 'stop';
   readonly message: string;
@@ -109,9 +109,9 @@ export interface UnconfirmedMessage {
 }
 
 /**
- * Asks the person whether to keep messages of a removed member or lost device that somebody received but the remover
- * did not have. The signatures are valid, but whoever has the removed keys could have written the messages afterwards,
- * with the help of a witness. See `decideUnconfirmed`.
+ * Asks the user whether to keep messages from a removed member or a lost device that the remover did not have, but that
+ * somebody else reports. The signatures are valid, but whoever has the removed keys could have written the messages
+ * afterwards, in collusion with the person who reports them. See `decideUnconfirmed`.
  */
 export interface UnconfirmedQuestion {
   readonly id: string;
@@ -127,8 +127,8 @@ export interface UnconfirmedQuestion {
   /** The oldest message comes first. */
   readonly messages: readonly UnconfirmedMessage[];
   /**
-   * The number of further messages, whispers, deletions, reactions and drawings. Votes and pins are counted only if
-   * there is nothing else.
+   * The number of unconfirmed messages, whispers, deletions, reactions and drawings that are not in `messages`. Votes
+   * and pins are counted only if there is nothing else.
    */
   readonly more: number;
   /**
@@ -164,7 +164,7 @@ export interface Delivery {
   readonly waiting: number;
   /** For each log in which this person wrote one of the newest entries: how many of its records the recipient has. */
   readonly lengths?: Readonly<Record<string, number>>;
-  /** The pool's rules may hide messages from before this time from the recipient, even if no such message is undelivered. */
+  /** The recipient may be denied the messages from before this time. Set even if none of them is undelivered. */
   readonly hiddenBeforeMs?: number;
 }
 
@@ -224,7 +224,7 @@ export interface PoolView extends Worded<'name'> {
   readonly entries: readonly Entry[];
   /** Entries that have arrived since the previous view, but are too old to be among `entries`. */
   readonly late?: readonly Entry[];
-  /** There may be older entries. They are still being read from the store, or `showOlder` adds them. */
+  /** True if there may be older entries, which are either still loading or must be requested with `showOlder`. */
   readonly hasOlder?: boolean;
   /** The section of older history to which `showFrom` last jumped. */
   readonly earlier?: EarlierView;
@@ -239,17 +239,17 @@ export interface PoolView extends Worded<'name'> {
    * online. Omitted if there are none, or if this device has connected to an always-on device.
    */
   readonly unheard?: readonly Id[];
-  /** Roughly how many entries exist on other devices and are not stored here yet. Short gaps are not detected. */
+  /** Roughly how many entries exist on other devices and are not stored here yet. A small backlog is not detected. */
   readonly missing?: number;
   /** Omitted while the mailbox is off for this pool and has no mail waiting. */
   readonly mailbox?: PoolMailbox;
   /** Omitted until an owner has turned the backup on for the first time, or has turned the mailbox off. */
   readonly backup?: PoolBackup;
-  /** Messages from before this time are no longer in the mailbox, nor are their receipts. Set only while the backup is on. */
+  /** Messages from before this time have left the mailbox, with their receipts. Set only while the backup is on. */
   readonly mailEndedMs?: number;
   /** The number of other people's entries that the person has not seen on any device. */
   readonly unread: number;
-  /** Tells `isUnread` which entries are unread. Omitted if there are none. */
+  /** The unread ranges of seqs, by log key. Use `isUnread` to test an entry. Omitted if nothing is unread. */
   readonly unreadRuns?: Readonly<Record<string, readonly (readonly [from: number, to: number])[]>>;
   /** Omitted if this person wrote none of the newest entries, and in pools of over 100 people. */
   readonly delivery?: readonly Delivery[];

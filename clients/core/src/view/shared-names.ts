@@ -1,4 +1,4 @@
-// Tells people with the same name apart in plain text, by the beginning of their ids, which nobody can choose.
+// Distinguishes people with the same name by appending the beginning of their ids, which they cannot choose.
 
 import type { PersonView } from './entries.ts';
 

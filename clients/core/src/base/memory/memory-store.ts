@@ -10,7 +10,7 @@ export class MemoryStore implements StorePort {
    * another kind.
    */
   readonly #kinds = new Map<string, { readonly keys: string[]; isSorted: boolean }>();
-  /** Counts the keys in `#kinds`, or is -1 if `#kinds` is out of date. */
+  /** Counts the keys in `#keysByKind`, or is -1 if that index is out of date. */
   #count = 0;
 
   async get(key: string): Promise<Bytes | undefined> {
@@ -67,7 +67,8 @@ export class MemoryStore implements StorePort {
   }
 
   /**
-   * Returns sorted keys that include all with this prefix. Checks `#count` first, because other code may change `rows` directly.
+   * Returns a sorted superset of the keys that start with `prefix`. Rebuilds `#keysByKind` if it has a different number
+   * of keys than `rows`, because other code may change `rows` directly.
    */
   #keys(prefix: string): readonly string[] {
     if (!prefix.includes('/')) return [...this.rows.keys()].sort();

@@ -41,7 +41,10 @@ export class SeenCandidates {
     });
   }
 
-  /** Two public ports for one socket prove 'changing'. A single port proves 'steady' only if several servers answered. */
+  /**
+   * Classifies the NAT. It is 'changing' if STUN servers saw one local socket at different public ports. If they saw
+   * only one port, it is 'steady', provided that at least two servers answered.
+   */
   mapping(serversAnswered: number): Mapping {
     const ports = new Map<string, Set<string>>();
     for (const { kind, ipv6, address, port, base, foundation } of this.#seen.values()) {

@@ -13,7 +13,7 @@ export interface DeviceSettings {
   readonly hidesAddress: boolean;
 }
 
-/** If the settings are unreadable, the address is hidden, so that damage never reveals it. */
+/** A corrupt row counts as `hidesAddress: true`, so that corruption never reveals the device's network address. */
 export async function loadDeviceSettings(store: StorePort): Promise<DeviceSettings> {
   const row = await store.get(rowKeys.settings);
   if (row === undefined) return { hidesAddress: false };

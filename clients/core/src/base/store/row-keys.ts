@@ -10,7 +10,10 @@ const DIGITS = 10;
 const ID_BYTES = 16;
 const digits = (n: number) => n.toString().padStart(DIGITS, '0');
 
-/** Builds the row keys for one pool's first or second logs. `logKey` is the device and the incarnation, joined by a slash. */
+/**
+ * Builds the row keys for one pool's first or second logs. A `logKey` is `device/incarnation`, where the incarnation is
+ * an id that changes whenever the device starts a new log.
+ */
 export interface LogKeys {
   readonly records: string;
   record(logKey: string, seq: number): string;
@@ -23,9 +26,12 @@ export interface LogKeys {
   /** These rows have the arrival times of records whose own time was too far in the future. */
   readonly arrivals: string;
   arrival(logKey: string, seq: number): string;
-  /** The row has the time at which this device hid the records after the end of the log. */
+  /** For a removed device's log, this row stores when this device hid the records beyond the end set by the removal. */
   hidden(logKey: string): string;
-  /** The row says how many of the log's records are also in the branch that the log's end names. */
+  /**
+   * A removed device's log may have forked, so that the removal names another branch than the one stored here. This row
+   * stores how many records both branches share.
+   */
   fork(logKey: string): string;
   /** This prefix, followed by a log's key, names the row that says which of the log's signatures are unverified. */
   readonly vouched: string;
@@ -39,8 +45,8 @@ export interface LogKeys {
   /** Listing this key finds all relations to a message, with or without a date. */
   relationsTo(message: Bytes): string;
   /**
-   * The row has the position of a relation to a message. Without `relation`, the key is the prefix of the relations of
-   * `month`, or of the undated relations.
+   * The row stores the log position of one relation to a message. Without `relation`, the result is a prefix that lists
+   * the message's relations for `month`, or its relations without a date if `month` is omitted too.
    */
   relationTo(message: Bytes, relation?: Bytes, month?: string): string;
   tags(tag: string): string;
@@ -78,7 +84,7 @@ export function logKeys(pool: Bytes, log: 'first' | 'second'): LogKeys {
   };
 }
 
-/** Returns the key of a slice of a recording, below the key of the recording's whole content. */
+/** Returns the row key of one slice of a recording. `contentKey`, the key of the whole recording, is its prefix. */
 export function sliceKey(contentKey: string, index: number): string {
   return `${contentKey}/${digits(index)}`;
 }
@@ -90,8 +96,8 @@ export function positionIn(key: string): readonly [logKey: string, seq: number] 
 }
 
 /**
- * These lists name all rows of a pool; each name is followed by a slash and the pool's id. A new name must be added
- * here, or its rows remain after the pool is left.
+ * These lists name every kind of row that a pool has; such a row's key starts with `name/poolId`. Add each new kind
+ * here, or its rows are not deleted when the person leaves the pool.
  */
 const INDEX_ROWS = ['indexed', 'summary', 'id', 'note', 'mark'];
 const LOG_ROWS = ['record', 'loose', 'arrival', 'names', 'log'];
@@ -123,15 +129,15 @@ export const rowKeys = {
   storeVersion: 'storeVersion',
   account: 'account',
   /**
-   * This row stores an account that has only a paper key, from the signing of its first chain entries until this device
-   * has adopted the account.
+   * This row exists while an account with a paper key and no passkey is being created, until this device is signed in.
+   * It lets the next start finish an interrupted creation.
    */
   unfinishedAccount: 'unfinishedAccount',
-  /** This row stores the name of new keys, from their creation until this device uses them. */
+  /** While this device replaces its keys, this row stores the name under which the key store has the new keys. */
   renewal: 'renewal',
   /** This row lists replaced keys that are still valid. */
   formerKeys: 'formerKeys',
-  /** This row lists keys that were renewed but may still decrypt whispers. */
+  /** This row lists this device's replaced keys that may still be needed to decrypt whispers. */
   retiredKeys: 'retiredKeys',
   profile: 'profile',
   deviceName: 'deviceName',
@@ -139,7 +145,7 @@ export const rowKeys = {
   chains: (name: ChainName) => `chain/${name}/`,
   chainEntry: (name: ChainName, id: Bytes, seq: number) =>
     `chain/${name}/${toHex(id)}/${digits(seq)}`,
-  /** This prefix is followed by the hash of a removal that only other devices have shown. */
+  /** This prefix is followed by the hash of a removal that a peer has presented but no node has confirmed. */
   suspensions: 'suspension/',
   /** This prefix is followed by the id of a user whose account a node has reported as deleted. */
   deletedUsers: 'deletedUser/',
@@ -151,7 +157,7 @@ export const rowKeys = {
   pool: (pool: Bytes) => `pool/${toHex(pool)}`,
   unread: (pool: Bytes) => `unread/${toHex(pool)}`,
   knownLengths: (pool: Bytes) => `known/${toHex(pool)}`,
-  /** This prefix is followed by the id of a record whose body is awaited. */
+  /** This prefix is followed by the id of a record that is stored without its body, which other devices may have. */
   awaitedBodies: (pool: Bytes) => `awaited/${toHex(pool)}/`,
   deliveries: (pool: Bytes) => `delivered/${toHex(pool)}/`,
   /** These rows are kept per user, because another person may sign in after a sign-in has expired. */
@@ -159,7 +165,7 @@ export const rowKeys = {
   personKeys: (user: Bytes) => `personKeys/${toHex(user)}`,
   passkeyTrials: (user: Bytes) => `personKeys/${toHex(user)}/trials`,
   firstSync: (user: Bytes) => `firstSync/${toHex(user)}`,
-  /** This prefix is followed by the id of a pool that this device joined because it offers itself to everybody. */
+  /** This prefix is followed by the id of a pool that this always-on device joined only to store it for others. */
   keptForOthers: 'keptForOthers/',
   /** This prefix is followed by the id of a pool whose name is known only from an invite link. */
   invitedAs: 'invitedAs/',
@@ -169,15 +175,18 @@ export const rowKeys = {
   push: (pool: Bytes) => `push/${toHex(pool)}`,
   /** This row exists while pushes for this device's messages may still be unsent. */
   duePushes: (pool: Bytes) => `push/${toHex(pool)}/due`,
-  /** This row has the time at which this device began to delay ending the logs of a lost device. `device` is an id in hex. */
+  /**
+   * Before this device ends the logs of a lost device, it waits for the records that it lacks. This row stores when
+   * that wait began. `device` is the lost device's id in hex.
+   */
   logEndWait: (pool: Bytes, device: string) => `logEndWait/${toHex(pool)}/${device}`,
   /** This row exists while the rows of a pool that was left are being erased. */
   erasing: (pool: Bytes) => `erasing/${toHex(pool)}`,
   keeping: (pool: Bytes) => `keeping/${toHex(pool)}`,
   whisperKey: (record: Bytes) => `whisper/${toHex(record)}`,
   /**
-   * For the tag of a whisper that this device wrote, this row says how much of the recipient's chain the device knew at
-   * the time.
+   * This row stores how far this device knew the recipient's account chain when it wrote a whisper, which tells for
+   * which devices the whisper was encrypted. `tag` identifies the whisper.
    */
   encryptedFor: (tag: Bytes) => `sealedFor/${toHex(tag)}`,
   retractions: (pool: Bytes) => `retraction/${toHex(pool)}/`,
@@ -189,7 +198,7 @@ export const rowKeys = {
   fileTotals: 'fileTotals',
   fileUse: (id: string) => `fileUse/${id}`,
   fileCopies: (id: string) => `fileCopies/${id}`,
-  /** This row exists while files are downloaded only on request, because too many stored files must be kept. */
+  /** This row exists while automatic downloads are off, because the cache is full of files that must not be deleted. */
   fileCacheFull: 'fileCacheFull',
   fileLinks: (user: Bytes) => `fileLink/${toHex(user)}/`,
   /** This prefix is followed by the id of an app pass that this device has signed. */
@@ -199,16 +208,16 @@ export const rowKeys = {
   /** These two prefixes are followed by the pool, user and key of a file that is not offered yet. */
   outgoing: 'outgoing/',
   outgoingContent: 'outgoingContent/',
-  /** This prefix is followed by the id of a batch of the shared folder that an on-demand device has. */
+  /** This prefix is followed by the id of a batch of changes to a shared folder that this device opens on demand. */
   folderBatches: (pool: Bytes, folder: string) => `folderBatch/${toHex(pool)}/${folder}/`,
-  /** This prefix is followed by the stream of a bundle in the backup. The row has the head of that bundle. */
+  /** These rows store the heads of a shared folder's bundles in the pool backup. The bundle's stream ends the key. */
   folderHeads: (pool: Bytes, folder: string) => `folderBatch/${toHex(pool)}/${folder}.heads/`,
   fileSettings: 'fileSettings',
   relayQuota: 'relayQuota',
   credibility: 'credibility',
   hashPages: (blob: string) => `hashes/${blob}/`,
   hashPage: (blob: string, page: number) => `hashes/${blob}/${digits(page)}`,
-  // These rows have hashes in the first version's format.
+  // These rows store a file's Merkle hashes in the format of the first release.
   leaves: (id: string) => `leaves/${id}`,
   treeParts: (id: string) => `tree/${id}/`,
 } as const;

@@ -36,8 +36,8 @@ export class RowWriter {
   }
 
   /**
-   * Puts a row without reporting a failure. Use it for a row that only saves work after a restart, or is written again
-   * with its next change.
+   * Puts a row and ignores a failed write. Use it only where losing the row is harmless: the row is just a cache, or
+   * the next change writes it again.
    */
   putUnawaited(key: string, value: Bytes | undefined): void {
     // The error can be dropped, because the engine logs each failure of its store.

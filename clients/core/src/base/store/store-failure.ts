@@ -2,7 +2,6 @@
 
 export type StoreFailure = 'STORE_FULL' | 'STORE_NO_FILES' | 'DEVICE_FAILED';
 
-/** A port tells the cause through the `name` of its error. */
 export function failureOf(cause: unknown): StoreFailure {
   const name = cause instanceof Error ? cause.name : '';
   if (name === 'QuotaExceededError') return 'STORE_FULL';

@@ -22,7 +22,7 @@ export function safeFileName(name: string): string {
   return unreserved(shortened(plain));
 }
 
-/** Cleans a name inside a received folder. Such a name may be hidden, as `.git` is, or look like an option. */
+/** Cleans a name inside a received folder. Unlike `safeFileName`, it keeps a leading dot, as in `.git`, or dash. */
 export function portableFileName(name: string): string {
   const visible = name.normalize('NFC').replace(CONTROL, '').replace(SEPARATORS, '_');
   return unreserved(shortened(trimDotsAtEnd(visible.trim())) || '_');

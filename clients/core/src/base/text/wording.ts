@@ -1,10 +1,10 @@
-// Builds the texts that people read. Each layer or feature declares its own texts in a table in its texts.ts. A text
-// leaves the engine in English, together with its id and values, by which a user interface translates it
+// Builds translatable texts. Each layer or feature declares its texts in a table in its own texts.ts. The engine
+// outputs each text in English, along with the id and placeholder values that a user interface needs to translate it
 // (docs/internals/translating.md).
 
 export type TextValues = Readonly<Record<string, string | number>>;
 
-/** A wording lists, in order, the declared texts of which a text consists. In English they are joined by a space. */
+/** A wording has what is needed to translate a text: the id and values of each part. English joins parts by spaces. */
 export type Wording = readonly { readonly id: string; readonly values?: TextValues }[];
 
 export interface Text {
@@ -14,7 +14,7 @@ export interface Text {
 
 /** Marks an object that has English texts in the given fields. */
 export interface Worded<Field extends string> {
-  /** Gives the ids and values of the texts, by field. A field's wording is omitted where its id is `CODE.field`. */
+  /** Maps each text field to its ids and values. A field without an entry has the default id `<code>.<field>`. */
   readonly wording?: { readonly [Name in Field]?: Wording };
 }
 
@@ -47,8 +47,8 @@ export function joined(...texts: readonly Text[]): Text {
 }
 
 /**
- * Turns texts into fields of a view or an error: each text in English, and one `wording` for all. Undefined texts are
- * left out.
+ * Converts texts to the fields of a view or an error. For example, `{ message: text }` becomes
+ * `{ message: text.english, wording: { message: text.wording } }`. Undefined texts are left out.
  */
 export function worded<Texts extends Readonly<Record<string, Text | undefined>>>(texts: Texts) {
   const given = Object.entries(texts).flatMap(([field, text]) => (text ? [{ field, text }] : []));
@@ -70,7 +70,7 @@ export function textIn<Field extends string>(holder: WithText<NoInfer<Field>>, f
   return { english: holder[field] ?? '', wording: holder.wording?.[field] ?? byCode };
 }
 
-/** Returns a copy of plain data without any `wording`, for output whose fields are fixed. */
+/** Returns a deep copy of JSON data without its `wording` fields, for output formats that must not gain fields. */
 export function withoutWording<Value extends object>(value: Value): Value {
   return JSON.parse(JSON.stringify(value, (key, each) => (key === 'wording' ? undefined : each)));
 }

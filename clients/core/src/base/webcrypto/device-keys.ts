@@ -6,7 +6,7 @@ import type { DeviceKeyPort } from '../ports.ts';
 import { loadHpke } from './load-hpke.ts';
 import type { Subtle } from './subtle.ts';
 
-/** Stores key pairs by name. With structured clone, private keys stay non-extractable. */
+/** Stores key pairs by name. A store that uses structured clone, as IndexedDB does, can hold non-extractable keys. */
 export interface KeyStore {
   get(name: string): Promise<CryptoKeyPair | undefined>;
   put(name: string, pair: CryptoKeyPair): Promise<void>;

@@ -1,5 +1,5 @@
-// Samples the speed of active transfers, cancels requests to silent sources, and updates the view every
-// SPEED_SAMPLE_MS.
+// Every SPEED_SAMPLE_MS, samples the speed of active file transfers, cancels block requests to peers that have stopped
+// responding, and updates the view.
 
 import type { Clock } from '../../base/ports.ts';
 import { FAST_PEERS_BYTES_PER_SECOND, SLOW_PEERS_MS, SPEED_SAMPLE_MS } from '../limits.ts';

@@ -13,7 +13,7 @@ export class Bitfield {
     if (bits !== undefined) this.merge(0, bits);
   }
 
-  /** The bytes are allocated only at first use, because a false offer of a huge file costs its author nothing. */
+  /** The bytes are allocated on first use, so that a member cannot exhaust memory by offering fake huge files. */
   get bits(): Bytes {
     this.#bits ??= new Uint8Array(Math.ceil(this.length / 8));
     return this.#bits;

@@ -28,7 +28,7 @@ export interface ReuseDeps {
 }
 
 interface Progress {
-  /** Lists, in order, the first block of each frame of Merkle leaves that is still to be examined. */
+  /** The source sends block hashes in batches, one per frame. This lists the first block of each unchecked batch. */
   readonly frames: number[];
   /** Each source is tried once. */
   readonly tried: WeakSet<BlockSource>;
@@ -53,8 +53,8 @@ export class BlockReuse {
   }
 
   /**
-   * Is called for each block request, so that only downloads that have started are searched, and so that another source
-   * can take over the search.
+   * Starts the search for local copies of a download's blocks. It is called for every block request, so that queued
+   * downloads cause no search, and so that another source can supply the block hashes if the first one fails.
    */
   onRequest({ file, pools }: FileState, { download, source, block }: BlockRequest): void {
     const { peer, has } = source;
@@ -65,8 +65,8 @@ export class BlockReuse {
     if (progress.isRunning || progress.frames.length === 0 || progress.tried.has(source)) return;
     progress.isRunning = true;
     progress.tried.add(source);
-    // For a file offered to the whole pool, only that pool's files are searched, because every member sees how fast the
-    // file arrives.
+    // For a file offered to the whole pool, only that pool's files are searched. Every member sees how fast the file
+    // arrives, and could otherwise infer what this device has received in whispers.
     const audiences = pools.has(peer.pool) ? [peer.pool] : audiencesOf(peer);
     void this.#search(peer, audiences, file.size)
       .then((find) => find && this.#copyAll(download, source, progress.frames, find))
@@ -77,7 +77,10 @@ export class BlockReuse {
       });
   }
 
-  /** [FILE-17] The leaves of a prefetch cannot be verified, so the returned function only counts how many of them are known. */
+  /**
+   * [FILE-17] Returns a function that takes the block hashes of a prefetch, and tells whether this device has enough of
+   * those blocks to stop prefetching. It copies no block, because the hashes cannot be verified before the offer.
+   */
   watchPrefetch(peer: Peer, size: number): (leaves: Bytes) => Promise<boolean> {
     const searching = this.#search(peer, audiencesOf(peer), size);
     let [seen, known] = [0, 0];
@@ -92,8 +95,8 @@ export class BlockReuse {
   }
 
   /**
-   * [FILE-16] Searches only the files that the given audiences could download from this device, because a sender sees
-   * which blocks are not requested.
+   * [FILE-16] Searches only the files that the given audiences could download from this device. A sender sees which
+   * blocks are not requested, and would otherwise learn what this device has from other pools and whispers.
    */
   #search(peer: Peer, audiences: readonly string[], size: number) {
     const isOwn = this.#deps.isOwnPool(peer.pool);
@@ -103,7 +106,10 @@ export class BlockReuse {
     );
   }
 
-  /** Removes each finished frame from `frames`. Frames that this source did not help with stay there for the next source. */
+  /**
+   * Fetches each frame of block hashes from `source`, copies the blocks found locally, and removes the frame from
+   * `frames`. If the source fails, the remaining frames are left for the next source.
+   */
   async #copyAll(download: Download, source: BlockSource, frames: number[], find: FindBlock) {
     const { file } = download;
     for (let from = frames[0]; from !== undefined && !download.isOver; from = frames[0]) {
@@ -119,7 +125,7 @@ export class BlockReuse {
   }
 }
 
-/** The search begins with the frame of the block at which the download starts. */
+/** Orders the frames of block hashes so that the search begins where the download begins, at block `start`. */
 function newProgress(blocks: number, start: number): Progress {
   const count = Math.ceil(blocks / LEAVES_PER_FRAME_MAX);
   const first = Math.floor(start / LEAVES_PER_FRAME_MAX);
@@ -178,8 +184,8 @@ async function copyFrame(copying: Copying, from: number, proven: ProvenLeaves): 
 }
 
 /**
- * Returns the blocks that are stored or lie in one of `frames`. If one block was found in another file, more probably
- * will be, so the blocks of later frames are not requested until those frames are examined.
+ * Returns the blocks not to request yet: those that are stored, and those in the `frames` of hashes still to be
+ * checked. Once one block has been found in another local file, more are likely to be found.
  */
 function storedOrUnexaminedBlocks({ file }: Download, frames: readonly number[]): Bitfield {
   const blocks = new Bitfield(file.blocks, file.stored.bits);

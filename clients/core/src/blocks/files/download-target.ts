@@ -3,7 +3,7 @@
 import type { Bytes } from '@rockpool/protocol';
 import type { Bitfield } from './bitfield.ts';
 
-/** A target is a file, a prefetch, or a sample of a file. */
+/** A target is a whole file, a prefetch, or the few sample blocks with which a peer proves that it has a file. */
 export interface DownloadTarget {
   /** Block requests name the target by this id. */
   readonly root: Bytes;

@@ -49,9 +49,9 @@ export interface DownloadDeps {
   urgentBlocks?(): Iterable<number>;
   /** If the result is false, only the urgent blocks are requested. */
   wantsAll?(): boolean;
-  /** Returns whether other connected devices could pass blocks on. */
+  /** Returns whether more than one device is connected, so that receivers could get blocks from each other. */
   hasOthers?(): boolean;
-  /** `bytes` is 0 for a block that was copied. */
+  /** Is called for each stored block. `bytes` is 0 if the block was copied from another local file. */
   onBlock?(from: Peer, bytes: number): void;
   onComplete?(): void;
   onFailed?(download: Download, cause: unknown): void;
@@ -62,8 +62,8 @@ export class Download {
   readonly speed: Speed;
   failure: ErrorCode | StoreFailure | undefined;
   /**
-   * While blocks are being copied from other files, this field marks the blocks that are stored or may be copied. Only
-   * a waiting read requests such a block.
+   * While blocks are being copied from other local files, this marks the blocks that are stored or may yet be copied.
+   * Such a block is requested only if a reader, such as a media player, is waiting for it.
    */
   notToRequest: Bitfield | undefined;
   /** This is the sequence number of the download's newest request, counted across all downloads. */
@@ -130,9 +130,9 @@ export class Download {
   }
 
   /**
-   * Yields the blocks to fetch by a route other than connected devices, unless those devices will soon be done. The
-   * blocks are yielded from the far end, so that neither route waits for the other, and only the blocks where both
-   * routes meet are fetched twice.
+   * Yields blocks to fetch from a server while peers are sending the file too, unless the peers will soon finish. The
+   * order is the reverse of the order in which peers are asked, so neither route waits for the other, and only the
+   * blocks where the two meet are fetched twice.
    */
   *blocksToShare(): Iterable<number> {
     const { blocks, stored } = this.file;
@@ -202,8 +202,8 @@ export class Download {
     if (block !== undefined) {
       return this.#request(source, block, source.has.full && this.#deps.hasOthers?.() === true);
     }
-    // A block is requested twice only at the end of a download. Earlier, a second request would waste the upload
-    // bandwidth of a device that passes blocks on.
+    // A block is requested from a second source only when every missing block has been requested. Before that, the
+    // duplicate would waste that source's upload bandwidth.
     const { stored, blocks } = this.file;
     if (stored.count + this.#pending.size + this.#inFlight.size < blocks) return false;
     const again = pickEndgame(pick, source.has, asked);
@@ -326,14 +326,14 @@ export class Download {
     this.pump();
   }
 
-  /** Penalises a source that has sent an invalid block or was silent. */
+  /** Penalises a source that has sent an invalid block or has stopped responding. */
   strike(source: BlockSource, reason: 'invalid' | 'silent' = 'invalid'): void {
     source.strike(reason);
     if (!source.isUsable) this.#cancelRequests(source);
     this.pump();
   }
 
-  /** Cancels the requests to silent sources, so that others are asked. */
+  /** Cancels the requests to sources that have stopped responding, so that other sources are asked for the blocks. */
   checkSilence(): void {
     const now = this.#now();
     for (const source of this.#sources.values()) {

@@ -1,6 +1,6 @@
-// Exchanges blocks with the connected devices: tracks which device has which blocks, and runs downloads and uploads. A
-// device can download only files offered in the pool of its connection. In this file, a pool may also be a smaller
-// audience (audience.ts).
+// Exchanges file blocks with connected devices: tracks which device has which blocks, and runs downloads and uploads.
+// Each connection belongs to one pool, and carries only files offered in that pool. In this file, `pool` may also mean
+// the audience of a whispered file, which is one member's devices (audience.ts).
 
 import { type Bytes, blockLength, type ChannelFrame, leafInput } from '@rockpool/protocol';
 import { logOf } from '../../base/log.ts';
@@ -48,7 +48,7 @@ export interface ExchangeDeps
   /** Is called when the state of the file with the given id has changed. */
   onChanged(id: string): void;
   onDownloaded(id: string): void;
-  /** Replaces the file with this id if its original is lost. */
+  /** For a file read in place from the person's disk, marks it as lost if it was moved, changed or deleted. */
   checkOriginal(id: string): Promise<void>;
 }
 
@@ -244,8 +244,8 @@ export class BlockExchange {
   }
 
   /**
-   * Returns a number that roughly orders files by when connected devices send them. Returns undefined if no connected
-   * device is sending the file or will send it after other files.
+   * Returns a sort key that roughly tells when peers will send this file: files being received come before queued
+   * files. Returns undefined if the file is neither being received nor queued.
    */
   turnOf(id: string): number | undefined {
     const download = this.#registry.get(id)?.download;
@@ -254,8 +254,8 @@ export class BlockExchange {
   }
 
   /**
-   * Yields the blocks that somebody is waiting for, the most urgent first. Yields nothing while connected devices are
-   * sending fast.
+   * Yields the missing blocks to fetch from a server, starting with those that a reader is waiting for. Yields nothing
+   * while peers are sending fast enough.
    */
   *unservedBlocks(id: string, onlyForReads = false): Iterable<number> {
     const { file, download, otherWay, reads } = this.#registry.get(id) ?? {};
@@ -274,8 +274,8 @@ export class BlockExchange {
   }
 
   /**
-   * Stores a block that has come by another route than a connected device, for the given audiences. Resolves with false
-   * if the block is not valid. A failure of the store is shown with the file.
+   * Stores a block that came from a server instead of a peer, and starts serving the file to `audiences`. Resolves with
+   * false if the block is invalid. A storage failure is not thrown, but shown in the file's state.
    */
   async addBlock(
     id: string,
@@ -348,8 +348,8 @@ export class BlockExchange {
   }
 
   /**
-   * Checks an original before calling `tell`, because the other device may delete its own copy on hearing that this
-   * device has the file.
+   * If the file is read in place from the person's disk, checks that it is still there before `tell` announces it. A
+   * peer that hears that this device has the file may delete its own copy.
    */
   #afterCheckingOriginal(file: SharedFile, tell: () => void): void {
     const tellIfSame = () => this.#registry.get(file.id)?.file === file && tell();
@@ -363,7 +363,10 @@ export class BlockExchange {
     else tellIfSame();
   }
 
-  /** Announces the file again after a pause, because a device asks for a refused block again only after a new announcement. */
+  /**
+   * Handles a request that was refused because the block could not be read. The file is announced again after a pause,
+   * because the peer does not retry a refused block until then.
+   */
   #onUnreadable(fileState: FileState): void {
     const { file } = fileState;
     this.#deps
@@ -423,7 +426,7 @@ export class BlockExchange {
     else if (!file.complete && (file.wanted || !reads.isEmpty)) {
       fileState.audiencesOfSources.set(peer, audiences);
       this.#download(fileState).addBlocksOf(peer, all, frame.from, frame.bits);
-      // A read is waiting, so this download skips the queue.
+      // A reader, such as a media player, is waiting for blocks, so this download skips the queue.
       if (!reads.isEmpty) fileState.download?.pump();
     } else if (file.complete && all && audiences.some((it) => !file.servedPools.has(it))) {
       if (this.#isServedElsewhere(file, peer.device)) this.serveProven(file.id, audiences);
@@ -458,7 +461,7 @@ export class BlockExchange {
     const start = this.#peers.size > 1 ? a * 65_536 + b * 256 + c : 0;
     const moved = { sinceMs: this.#now(), bytes: 0 };
     fileState.moved = moved;
-    /** `told` records the blocks that were announced, and to how many pools. */
+    /** The blocks announced so far. If the number of served pools changes, all blocks are announced again. */
     let told = { bits: new Uint8Array(0), pools: -1 };
     const announce = () => {
       const pools = file.servedPools.size;
@@ -525,8 +528,8 @@ export class BlockExchange {
     const { file } = fileState;
     this.endDownload(fileState);
     fileState.connectedHolders.clear();
-    // Reads alone may have completed the file, so it is marked as wanted. Only a file that this device offered is
-    // complete without being wanted.
+    // A reader such as a media player can fetch every block without `wanted` being set. It is set here, because
+    // "complete but not wanted" identifies the files that this device itself offered.
     file.wanted = true;
     this.#deps.copies.save(file.id);
     if (file.use.usedMs > 0) file.use.usedMs = this.#now();

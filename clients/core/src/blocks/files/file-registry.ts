@@ -1,5 +1,5 @@
-// Indexes all files that this device knows, by root and size. Offers with the same root and different sizes are
-// different files, because a false offer must not replace a true offer or its stored blocks.
+// Indexes all files that this device knows, by Merkle root and size. The same root with another size counts as another
+// file, so that a message that lies about the size cannot replace the real file or its stored blocks.
 
 import { type Bytes, toHex } from '@rockpool/protocol';
 import type { Clock } from '../../base/ports.ts';

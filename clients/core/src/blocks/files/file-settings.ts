@@ -49,7 +49,7 @@ export interface FileSettingsDeps {
 
 export class StoredFileSettings {
   current: FileSettings;
-  /** [FILE-23] True if the files that must be kept fill the storage. Other files are then downloaded only on request. */
+  /** [FILE-23] True if files that this device must keep for others overfill its cache, which stops auto-downloads. */
   isFull = false;
   readonly #deps: FileSettingsDeps;
 

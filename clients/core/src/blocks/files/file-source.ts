@@ -13,8 +13,8 @@ export interface FileSource {
   /** For an incomplete file, this field says how many bytes at the start of the blob are verified. These bytes never change. */
   readonly verified?: { readonly blobName: string; readonly bytes: number };
   /**
-   * The platform's `BlobPort.link` needs this value to read the file in place. Without `original`, the file is copied.
-   * With `original`, the engine may free what `read` returns.
+   * A platform-specific handle that `BlobPort.link` uses to read the file in place. Without it, the file is copied into
+   * the store. If it is set, the engine may free the buffers that `read` returns.
    */
   readonly original?: unknown;
   /** If true, each read returns new bytes, which the engine may free. */

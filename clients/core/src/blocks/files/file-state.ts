@@ -12,11 +12,11 @@ import { WaitingReads } from './waiting-reads.ts';
 export interface FileState {
   /** The file was offered in these pools (ids in hex), whose devices are asked for it. */
   readonly pools: Set<string>;
-  /** Maps each source of the download to the audiences for which that source's blocks count. */
+  /** Maps each source to the audiences that may get the file from this device once that source sends a valid block. */
   readonly audiencesOfSources: WeakMap<Peer, readonly string[]>;
   file: SharedFile;
   download: Download | undefined;
-  /** Is set while blocks come by another route than from a connected device. */
+  /** Is set while blocks come from a server, such as the mailbox, instead of from a peer. */
   otherWay: Pick<Download, 'speed' | 'failure'> | undefined;
   /** These devices (ids in hex) have reported that they have the complete file. */
   readonly completeOn: Set<string>;
@@ -62,8 +62,8 @@ export function createFileState(file: SharedFile, nowMs: number): FileState {
 }
 
 /**
- * Returns the blocks that a peer has of a file that is complete on this device. A peer's blocks of other files are not
- * recorded, because false offers of huge files would fill the memory.
+ * Returns the bitfield that tracks a peer's progress in downloading the file. Progress is tracked only for files that
+ * are complete on this device, because bitfields for fake offers of huge files would exhaust the memory.
  */
 export function partialBlocksOf(peer: Peer, fileState: FileState): Bitfield | undefined {
   const { file, completeOn, partlyOn } = fileState;

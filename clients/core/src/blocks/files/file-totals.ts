@@ -28,7 +28,7 @@ export class FileTotals {
     this.#writer = writer;
   }
 
-  /** Resolves with whether there are too many files to read them all. */
+  /** Loads the totals, and resolves with whether they exist. They exist only if there are too many files to load. */
   async load(store: StorePort): Promise<boolean> {
     const bytes = await store.get(rowKeys.fileTotals);
     const row = bytes && decodeCbor(bytes, rowSchema, ROW_BYTES_MAX);
@@ -42,13 +42,13 @@ export class FileTotals {
     this.unread = sum(this.unread, share, -1);
   }
 
-  /** Resetting `unread` also corrects sums that are too high because the platform has lost content. */
+  /** Is called once all file rows are loaded. Any rest in `unread` is dropped: it counts files the platform lost. */
   onAllRead(): void {
     this.unread = NONE;
     this.#save();
   }
 
-  /** Without `share`, the row is being removed. */
+  /** Updates the totals when a file's row is written. `share` is the row's contribution; omit it for a deleted row. */
   onWritten(id: string, share = NONE): void {
     this.#set(id, share);
     this.#save();

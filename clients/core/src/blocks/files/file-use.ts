@@ -1,5 +1,5 @@
-// Stores what this device has decided about a file, as opposed to which blocks it has. The decisions have a row of
-// their own, because earlier versions refuse a file's row with further fields.
+// Stores how a file is used on this device, such as whether it is paused or protected from deletion. This data has its
+// own row, because older releases reject the file's main row if it has unknown fields.
 
 import {
   array,
@@ -25,7 +25,7 @@ const FLAGS = [
   ['isThroughMember', 'isThroughMember'],
   ['wasSpare', 'wasSpare'],
 ] as const;
-/** A flag with this prefix names an audience. */
+/** Each entry of `FileUse.requests` is stored as a flag: this prefix, followed by the start of an audience's id. */
 const REQUEST_FLAG = 'for:';
 const REQUEST_ID_DIGITS = 24;
 /** The stored requests and `FLAGS` together must fit into the row's list of flags. */
@@ -49,18 +49,18 @@ export interface FileUse {
   isPaused: boolean;
   /** The file's content is the person's original, which the platform reads in place. */
   isInPlace: boolean;
-  /** The file was stored by a version that had no cache and promised to keep files. */
+  /** The file was stored by an old release that promised to keep all files, so the cache must never evict it. */
   isOlderThanCache: boolean;
   /** A member's device has relayed at least one of the file's blocks. */
   isThroughMember: boolean;
   /**
-   * The file was deleted by the cache rather than by the person. It is downloaded again if this device becomes one of
-   * its keepers.
+   * The file was evicted from the cache, not deleted by the person. It is downloaded again if this device becomes one
+   * of those that must keep a copy (keepers.ts).
    */
   wasSpare: boolean;
   /** This is the time when the file was last requested or opened, or 0 if it never was. */
   usedMs: number;
-  /** This is the time of the file's newest offer. A newer offer brings a deleted file back. */
+  /** The time of the newest message that offers the file. After a later offer, a deleted file is downloaded again. */
   offeredMs: number;
   /** Lists, by `requestKey`, the audiences in which the person has asked for the file. */
   readonly requests: Set<string>;
@@ -82,9 +82,9 @@ export function poolOfOffer(key: string): string {
 }
 
 /**
- * Returns whether newly imported content replaces the same content that is stored already. A copy is safer than an
- * original. A new original is safer than an old original, which may be deleted soon, unless an offer of the old
- * original is still unsent.
+ * Decides, when a known file is imported again, whether the new content replaces the old. A copy in the store is never
+ * replaced. An original that is read in place may be deleted soon, so a copy always replaces it. A newer original does
+ * too, unless no recipient has received an offer of the old one yet.
  */
 export function isBetterContent(added: FileUse, known: FileUse): boolean {
   return known.isInPlace && !(added.isInPlace && [...known.offers.values()].includes('unsent'));

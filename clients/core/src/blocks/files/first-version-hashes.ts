@@ -1,5 +1,5 @@
-// Reads block hashes in the format of the first version. In that format, a complete file has one row with all its
-// leaves, and any other file has its known tree nodes, each with the range of leaves below it.
+// Reads block hashes in the format of the first release. There, a complete file has one row with all its Merkle leaves.
+// For an incomplete file, each known tree node is stored with the range of leaves that it covers.
 
 import type { Bytes } from '@rockpool/protocol';
 import type { StorePort } from '../../base/ports.ts';

@@ -15,8 +15,8 @@ export class HandedOutBlocks {
   }
 
   /**
-   * Records a request. If the receiver accepts any block and `block` was handed out already, returns and records a
-   * block that has not been handed out.
+   * Records a request for `block`. If that block was requested before and the receiver accepts a substitute, returns a
+   * block that nobody has requested, and records that one. Returns undefined if `block` itself should be sent.
    */
   take(file: SharedFile, block: number, isAnyWelcome: boolean): number | undefined {
     if (!file.complete || file.blocks < 2) return undefined;

@@ -50,8 +50,8 @@ export function haveNothing(root: Bytes): Have {
 }
 
 /**
- * Tells the peer that this device lacks a file. Nothing is sent for the empty file, for which the same frame would mean
- * that the device has it.
+ * Tells the peer that this device lacks a file, by announcing 0 blocks. Nothing is sent for a file of size 0, where
+ * having 0 blocks would mean having the whole file.
  */
 export function sendLack(peer: Peer, root: Bytes): void {
   if (!equalBytes(root, EMPTY_ROOT)) peer.send(haveNothing(root));
@@ -65,8 +65,9 @@ export function sendHave(peer: Peer, file: SharedFile, frames: readonly Have[]):
 }
 
 /**
- * [FILE-19] Returns those `offered` audiences for which the peer has the file. The frame of a whispered file can arrive
- * before its whisper, and must not count for somebody else's offer of that root to the whole pool.
+ * [FILE-19] Returns the audiences in `offered` to which a peer's `have` frame applies. A frame about a whispered file
+ * can arrive before the whisper itself. It must not then be applied to a message in which somebody else offers the
+ * same root to the whole pool.
  */
 export function audiencesMeant(
   peer: Peer,

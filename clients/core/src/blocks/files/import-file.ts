@@ -134,7 +134,10 @@ async function* piecesOf(source: FileSource | StreamSource): AsyncGenerator<Byte
   }
 }
 
-/** Each buffer in `inputs` takes a leaf's prefix byte, which is 0, and a block. The buffers are reused for the next piece. */
+/**
+ * Writes the leaf hash of each block in `piece` to `leaves`. `inputs` are scratch buffers, reused between calls, that
+ * each hold the leaf prefix byte 0 and one block.
+ */
 async function hashBlocks(
   platform: Platform,
   piece: Bytes,

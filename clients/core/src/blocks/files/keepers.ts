@@ -1,33 +1,33 @@
-// [FILE-21] Decides which devices keep a file. All devices sort the candidates in the same order, and each device
-// relies only on the copies of devices before it. The first copy therefore survives whichever device frees space, at
-// whatever moment, and without any two devices having to meet.
+// [FILE-21] Decides which of a pool's devices must keep a copy of a file. Every device computes the same ranking of the
+// devices, and deletes its copy only if devices ranked before it have one. So the highest-ranked copy always survives,
+// whenever devices free space, and they need no coordination.
 
 import { COPIES_KEPT, COPIES_KEPT_IN_SMALL_POOL, SMALL_POOL_DEVICES_MAX } from '../limits.ts';
 
 /**
- * Describes one offer of a file. Devices are named by the first id (in hex) that they had, so that new keys do not
- * change the order.
+ * Describes one offer of a file. Each device is identified by its original id (in hex), so that renewing its keys does
+ * not change its rank.
  */
 export interface KeptOffer {
   /** The file id begins with the root in hex. */
   readonly fileId: string;
   readonly author: string;
   readonly self: string;
-  /** The candidates are the pool's devices that follow these rules for keeping files. */
+  /** The pool's devices that take part in the ranking. Only their copies can be relied on. */
   readonly candidates: ReadonlySet<string>;
 }
 
 /**
- * A standing says how much the copy on this device is needed, from most to least:
+ * Says how much the pool needs this device's copy, from most to least:
  * - `only`: no other copy is known
- * - `first`: other copies exist, but their devices may delete them without asking
- * - `keeper`: some devices before this device keep the file, but too few
- * - `spare`: enough devices before this device keep the file
+ * - `first`: other copies exist, but only on lower-ranked devices, which may delete them at any time
+ * - `keeper`: higher-ranked devices have copies, but too few
+ * - `spare`: enough higher-ranked devices have copies
  */
 const STANDINGS = ['only', 'first', 'keeper', 'spare'] as const;
 export type Standing = (typeof STANDINGS)[number];
 
-/** `holders` lists the other devices that may have the file and have confirmed a copy. */
+/** `holders` lists the other devices that are allowed to have the file and have confirmed a copy. */
 export function standingOf(offer: KeptOffer, holders: readonly string[]): Standing {
   if (holders.length === 0) return 'only';
   const before = [...new Set(holders)].filter((device) => isBefore(offer, device)).length;
@@ -35,10 +35,10 @@ export function standingOf(offer: KeptOffer, holders: readonly string[]): Standi
   return before < copiesKept(offer) ? 'keeper' : 'spare';
 }
 
-/** Combines the standings of a file with several offers. A file without any offer is `spare`, because nobody relies on it. */
+/** Returns the greatest need among a file's offers. A file without offers is `spare`, because nobody relies on it. */
 export function mostNeeded(standings: readonly Standing[]): Standing {
-  // If any offer knows another copy, this copy is not the only one, but the pool that lacks another copy still relies
-  // on it.
+  // If one pool has no other copy but a second pool has, the result is 'first': this copy is not the only one, yet the
+  // first pool depends on it.
   if (standings.includes('only')) return standings.every((it) => it === 'only') ? 'only' : 'first';
   return STANDINGS.find((it) => standings.includes(it)) ?? 'spare';
 }
@@ -47,7 +47,7 @@ export function isLastCopy(standing: Standing): boolean {
   return standing === 'only' || standing === 'first';
 }
 
-/** Returns whether this device would keep the file if every candidate that may have the file did have it. */
+/** Returns whether this device ranks high enough to keep the file even if all permitted candidates had a copy. */
 export function isKeeper(offer: KeptOffer, mayHave: (device: string) => boolean): boolean {
   let before = 0;
   for (const device of offer.candidates) {
@@ -61,8 +61,8 @@ function copiesKept({ candidates }: KeptOffer): number {
 }
 
 /**
- * Returns whether this device may rely on `device`. Nobody relies on a device that is not a candidate, so such a device
- * comes last.
+ * Returns whether `device` ranks before this device, so that this device may rely on its copy. Devices that are not
+ * candidates rank last.
  */
 function isBefore(offer: KeptOffer, device: string): boolean {
   const { self, candidates } = offer;

@@ -1,5 +1,5 @@
-// [FILE-20] Tracks which other devices have said that they have the whole of a file, and when. For files that are
-// complete on this device the knowledge is stored, because phones are seldom online together.
+// [FILE-20] Tracks which other devices have confirmed a complete copy of a file, and when. If the file is complete here
+// too, the confirmations are saved, because two phones are seldom online at the same time to confirm again.
 
 import {
   array,
@@ -50,8 +50,8 @@ export class KnownCopies {
   }
 
   /**
-   * Returns the ids, in hex, of the devices whose copy counts. A connected device's copy counts at any age, because the
-   * device would have reported deleting it.
+   * Returns the ids, in hex, of the devices that have recently confirmed a copy. A connected device's confirmation does
+   * not expire, because the device would have reported a deletion.
    */
   of(id: string, isConnected: (device: string) => boolean): readonly string[] {
     const sinceMs = this.#clock.nowMs() - COPY_TRUSTED_MS;
@@ -63,7 +63,7 @@ export class KnownCopies {
     return this.#confirmedMs.get(id)?.has(device) === true;
   }
 
-  /** Returns whether anything has changed. */
+  /** Records whether `device` has the whole file. Returns false if that was known already and needed no renewal. */
   track(file: SharedFile, device: string, hasAll: boolean): boolean {
     const nowMs = Math.floor(this.#clock.nowMs());
     const copies = this.#confirmedMs.get(file.id) ?? new Map<string, number>();

@@ -63,7 +63,6 @@ export class LeafIndex {
     const distance = (file: SharedFile) => Math.abs(file.size - size);
     const added = files.filter((file) => !table.files.has(file));
     for (const file of added.sort((a, b) => distance(a) - distance(b))) {
-      // A file whose hashes cannot be read is left out.
       if (!table.files.has(file))
         table.files.set(
           file,
@@ -78,7 +77,7 @@ export class LeafIndex {
       for (let entry = table.entries.get(keyOf(leaf)); entry !== undefined; entry = entry.next) {
         const { file } = entry;
         if (this.#registry.get(file.id)?.file !== file || !isAllowed(file)) continue;
-        // An original may have changed unnoticed, so a copy in the store is preferred.
+        // A file read in place from the person's disk may have changed unnoticed, so a copy in the store is preferred.
         if (!file.use.isInPlace) return entry;
         original ??= entry;
       }
@@ -87,7 +86,7 @@ export class LeafIndex {
   }
 
   #keptTable(): Table {
-    // The expiry timer of a full index is not restarted, because the indexed files may have been deleted since.
+    // A full index is left to expire, so that it is rebuilt without the files that have been deleted in the meantime.
     if (this.#table !== undefined && this.#table.blocks >= REUSE_INDEX_BLOCKS_MAX)
       return this.#table;
     this.#cancelTimer?.();

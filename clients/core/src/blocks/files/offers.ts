@@ -19,8 +19,8 @@ export interface OfferedFile {
   readonly root: Bytes;
   readonly size: number;
   /**
-   * This pool's settings say whether the file is downloaded automatically. If the field is missing, only a request
-   * downloads the file.
+   * The id of the pool whose settings decide whether the file is downloaded automatically. Without it, the file is
+   * downloaded only on request.
    */
   readonly automaticIn?: string;
   /** This is the time of the message that offers the file. */
@@ -40,7 +40,7 @@ export interface OffersDeps {
   onOffered(pool: string, files: readonly FileState[]): void;
   /** Returns whether only this person's devices are in the pool. `pool` is an id in hex. */
   isOwnPool(pool: string): boolean;
-  /** Is called when a file has become complete in a further pool without a download. */
+  /** Is called when this device starts serving a file that it already has to one more pool. */
   onServed(fileState: FileState): void;
 }
 
@@ -73,7 +73,8 @@ export class Offers {
     const fileState = registry.get(fileId(root, size)) ?? registry.add(this.#newFile(root, size));
     if (fileState === undefined) return undefined;
     registry.addToPool(fileState, pool);
-    // [FILE-5] An empty file is no secret, and no file is a secret from the person's own devices.
+    // [FILE-5] A pool must normally prove that it has a file before this device serves the file there. An empty file
+    // needs no proof, and neither do the person's own devices.
     const { file } = fileState;
     const isServed = size === 0 || (file.complete && this.#deps.isOwnPool(pool));
     if (isServed && !file.servedPools.has(pool)) {
@@ -152,8 +153,8 @@ export class Offers {
   }
 
   /**
-   * Files beyond the size of the cache would only be deleted again. Small files always fit, so that large files that
-   * never arrive cannot block a photo.
+   * Returns whether the pending downloads plus `bytes` fit in the cache; any excess would only be evicted again. Small
+   * files always pass, so that large downloads that never finish cannot block a photo.
    */
   #fitsCache(pool: string, bytes: number): boolean {
     const { registry, settings, isOwnPool } = this.#deps;

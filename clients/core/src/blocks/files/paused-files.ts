@@ -1,5 +1,5 @@
-// While the person's limits pause all transfers, this device answers each request for a block by saying that it has no
-// blocks. The requesting device then turns to other sources, and does not penalise this device for silence.
+// While the transfer limits pause all transfers, this device answers each block request by saying that it has no
+// blocks. The requester then uses other sources, instead of timing out and penalising this device.
 
 import type { Bytes } from '@rockpool/protocol';
 import type { TransferLimitPort } from '../../base/ports.ts';

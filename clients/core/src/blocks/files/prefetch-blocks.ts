@@ -13,9 +13,9 @@ export interface PrefetchBlocks {
 }
 
 /**
- * `leaf` and `proof` belong to the block after `leaves`, and are verified. Returns a function that gives the proof of
- * an earlier block. The earlier blocks form subtrees, one for each left sibling in `proof`. A wrong block invalidates
- * the proofs of its whole subtree, and no other proofs.
+ * Returns a function that gives the Merkle proof of a prefetched block. `leaves` are the hashes of those blocks; `leaf`
+ * and `proof` belong to the next block, and must be verified already. Each left sibling in `proof` covers one subtree
+ * of prefetched blocks, so a corrupt block invalidates only the proofs within its subtree.
  */
 export function prefetchProofs(
   leaves: readonly Bytes[],

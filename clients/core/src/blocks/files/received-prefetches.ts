@@ -33,8 +33,8 @@ export interface ReceivedPrefetchesDeps extends Pick<DownloadDeps, 'request' | '
   /** Resolves with whether a file of the given size from this peer would be downloaded without a request. */
   accepts(peer: Peer, growth: PrefetchGrowth): Promise<boolean>;
   /**
-   * Returns a function that takes the leaves of a new prefetch, and says whether this device already has enough of the
-   * blocks.
+   * Returns a function that takes the block hashes of a prefetch, and tells whether this device has so many of those
+   * blocks in other files that prefetching should stop.
    */
   watchPrefetch(peer: Peer, size: number): (leaves: Bytes) => Promise<boolean>;
 }
@@ -49,7 +49,7 @@ interface Prefetch {
   readyBlocks: number;
   /** No bytes beyond this number are requested. */
   acceptedBytes: number;
-  /** A refused prefetch is remembered until it ends, so that it does not begin again. */
+  /** A refused prefetch is remembered until the sender ends it, so that its later frames do not restart it. */
   state: 'open' | 'checking' | 'refused';
   /** The download is undefined unless the prefetch is accepted. */
   download?: Download | undefined;
@@ -103,8 +103,8 @@ export class ReceivedPrefetches {
     const prefetch = this.#prefetches.get(peer);
     if (prefetch === undefined || prefetch.ended !== undefined || !equalBytes(prefetch.id, id))
       return;
-    // The prefetch is also discarded if the file is smaller than the accepted bytes, because the content would end with
-    // bytes that nothing proves.
+    // If the final file is smaller than the size accepted for prefetching, the blob could have extra bytes at its end
+    // that no hash covers, so the prefetch is discarded too.
     if (
       file === undefined ||
       prefetch.download === undefined ||
@@ -114,8 +114,8 @@ export class ReceivedPrefetches {
       return;
     }
     prefetch.download.stop();
-    // The file's last block is left out and fetched with its proof, so that there is always a proof for the prefetched
-    // blocks.
+    // The file's last block never counts as prefetched. At least one block must be fetched with a Merkle proof, because
+    // that proof verifies the prefetched blocks before it.
     let blocks = 0;
     while (prefetch.download.file.stored.has(blocks) && blocks < blockCount(file.size) - 1)
       blocks++;
@@ -154,7 +154,7 @@ export class ReceivedPrefetches {
     download.pump();
   }
 
-  /** Content that cannot be deleted at once is deleted at the next start. */
+  /** Stops the prefetch and deletes its blob. If the deletion fails, the blob is deleted at the next start. */
   #refuse(prefetch: Prefetch): void {
     const { download, ended, blob } = prefetch;
     prefetch.state = 'refused';

@@ -26,7 +26,7 @@ export function reportProgress(clock: Clock, fileState: FileState, reports: Repo
   }
   if (!fileState.isAnnouncing && announce !== undefined) {
     fileState.isAnnouncing = true;
-    // A large file has a large bitfield, which is compared less often so that the work stays constant.
+    // Each announcement scans the whole bitfield for new blocks, so the interval grows with the bitfield's size.
     const share = Math.max(1, fileState.file.stored.bits.length / HAVE_BYTES_PER_UPDATE);
     clock.after(HAVE_UPDATE_MS * share, () => {
       fileState.isAnnouncing = false;

@@ -1,6 +1,6 @@
-// [FILE-5] A file that this device has already is not fetched again when another pool offers it. Only a few sample
-// blocks are fetched, to prove that the pool has the file and not only its root. After that, this device may tell the
-// pool that it has the file.
+// [FILE-5] When a second pool offers a file that this device already has, the device fetches only a few sample blocks.
+// They prove that somebody in that pool has the content, not just its root hash. Only then does this device reveal to
+// that pool that it has the file.
 
 import { sha256Bytes, utf8 } from '@rockpool/protocol';
 import { SAMPLE_BLOCKS } from '../limits.ts';
@@ -8,7 +8,7 @@ import { Bitfield } from './bitfield.ts';
 import type { DownloadTarget } from './download-target.ts';
 import type { SharedFile } from './shared-file.ts';
 
-/** The sample is derived from the blob's secret name, so a device that lacks a sampled block gains nothing by retrying. */
+/** Picks the blocks from the blob's secret name, so a peer can neither predict them nor get others by retrying. */
 export function sampleBlocks({ blob, blocks }: SharedFile): readonly number[] {
   const secret = new DataView(sha256Bytes(utf8(blob)).slice().buffer);
   const sample = Array.from({ length: SAMPLE_BLOCKS }, (_, i) => secret.getUint32(i * 4) % blocks);

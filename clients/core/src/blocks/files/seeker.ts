@@ -58,8 +58,8 @@ export class FileSeeker {
       const next = this.#missing.pop() ?? this.#complete.pop();
       if (next === undefined) break;
       const { file, completeOn, pools } = next;
-      // [FILE-5] A file from another pool is served in this pool only after a device has said, in this pool, that it
-      // has the file.
+      // A complete file is skipped if the peer was asked before and has it too. [FILE-5] The exception is a file from
+      // another pool that is not served in this pool yet: for that, a peer must first announce the file here.
       const isKnown = file.complete && completeOn.has(this.#peer.device) && this.#asked.has(next);
       this.#asked.add(next);
       const isUnproven = audiencesOf(this.#peer).some(

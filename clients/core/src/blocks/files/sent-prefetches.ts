@@ -18,7 +18,7 @@ interface Prefetch {
 export interface SentPrefetch {
   /** Reports that the first `blocks` blocks can be read from the blob. `leaves` has the hashes of the new blocks. */
   onStored(blocks: number, leaves: Bytes): void;
-  /** Ending without `file` means that no offer will follow. */
+  /** Ends the prefetch. Omit `file` if the file will not be sent after all, so that receivers discard the blocks. */
   end(file?: { readonly root: Bytes; readonly size: number }): void;
 }
 

@@ -52,7 +52,6 @@ const rowSchema = map({
 });
 const ROW_BYTES_MAX = 1024 * 1024;
 
-/** Groups the stores in which files are kept. */
 export interface FileStores {
   readonly store: StorePort;
   readonly writer: RowWriter;
@@ -77,7 +76,7 @@ export class SharedFile {
   /** Is true if the file was requested, or is downloaded automatically. */
   wanted = false;
   use = newFileUse();
-  /** The prefetched blocks are written but not yet proven. The proof of the block after them proves them. */
+  /** Blocks that were stored before the file's root was known. The Merkle proof of the next block will verify them. */
   prefetch: PrefetchBlocks | undefined;
   bytesThroughServer = 0;
   /** These users' devices sent the file to this device or, if this device offered the file, received it. The ids are in hex. */
@@ -114,7 +113,7 @@ export class SharedFile {
     return this.stored.full;
   }
 
-  /** Returns whether the original was moved, changed or deleted. Nothing may be written to a lost file. */
+  /** Is true if the file is read in place, and its original was moved, changed or deleted. Never write to it then. */
   get isLost(): boolean {
     return this.use.isInPlace && !this.complete;
   }
@@ -131,7 +130,7 @@ export class SharedFile {
     return Math.max(this.bytesHeld, (this.prefetch?.leaves.length ?? 0) * BLOCK_BYTES);
   }
 
-  /** Returns what the file's row adds to the totals. */
+  /** Returns this file's contribution to the sums in FileTotals. */
   get share(): Totals {
     const { isInPlace, wasSpare } = this.use;
     return { files: 1, bytes: isInPlace ? 0 : this.bytesHeld, spare: Number(wasSpare) };
@@ -143,7 +142,7 @@ export class SharedFile {
     return this.#hashes.proof(block);
   }
 
-  /** Resolves with the concatenated leaves of one frame. The file must be complete, and have several blocks. */
+  /** Resolves with as many leaf hashes as fit in one frame. The file must be complete, and have several blocks. */
   async leaves(from: number): Promise<Bytes> {
     await this.#migrateHashes();
     return this.#hashes.leaves(from, LEAVES_PER_FRAME_MAX);
@@ -189,7 +188,7 @@ export class SharedFile {
     return data?.length === length ? data : undefined;
   }
 
-  /** Saves all changes. No bit becomes durable before its block and its hashes. */
+  /** Saves all changes. A block is never recorded as stored before its content and hashes are durable. */
   save(): Promise<void> {
     return this.#saves.run(() => this.#save());
   }
@@ -225,7 +224,7 @@ export class SharedFile {
     return lost;
   }
 
-  /** Takes over the decisions that were made about another copy of the same file. */
+  /** Takes over `isKept`, the offers and the served pools from `other`, the copy of the file that this one replaces. */
   replaces(other: SharedFile): void {
     const { isKept, offers } = other.use;
     Object.assign(this.use, { isKept, offers });
@@ -234,8 +233,8 @@ export class SharedFile {
   }
 
   /**
-   * Deletes the file from this device. `written` stands for the file's pending writes, which are awaited because they
-   * would recreate the content.
+   * Deletes the file from this device. `written` resolves when the pending block writes are done. It is awaited first,
+   * because a late write would recreate the blob.
    */
   async remove(written?: Promise<unknown>): Promise<void> {
     const { writer } = this.#stores;

@@ -21,11 +21,11 @@ export class BlockSource {
   #window = REQUESTS_PER_CONNECTION_MIN;
   #invalidBlocks = 0;
   /**
-   * Is true if no block has arrived since the last strike, or if none has arrived yet from a device that is known to be
-   * silent.
+   * While true, the source is asked for only one block at a time. It is set by an invalid block or a timeout, and from
+   * the start for a peer that has often failed to deliver. The next block that arrives clears it.
    */
   #isOnProbation: boolean;
-  /** [MESH-12] The peer's credibility is read once, when the download begins. */
+  /** [MESH-12] Rates how reliably the peer has delivered blocks in the past, as of the start of this download. */
   readonly credibility: number;
 
   constructor(peer: Peer, blocks: number) {
@@ -43,7 +43,10 @@ export class BlockSource {
     return this.#invalidBlocks < SOURCE_STRIKES_MAX && this.peer.score?.rests('source') !== true;
   }
 
-  /** A busy connection gets more time, because cancelling and repeating a request would only add another block to its queue. */
+  /**
+   * Returns whether the open requests have timed out. The timeout is longer while the connection carries other blocks,
+   * because cancelling and repeating a request would only lengthen its queue.
+   */
   isSilent(nowMs: number): boolean {
     const isBusy = nowMs - (this.peer.bulkMovedMs ?? Number.NEGATIVE_INFINITY) < SOURCE_SILENCE_MS;
     const limitMs = isBusy ? BUSY_SOURCE_SILENCE_MS : SOURCE_SILENCE_MS;
@@ -62,9 +65,9 @@ export class BlockSource {
   }
 
   /**
-   * `tookMs` is the time from a request to its block. The window grows until requests wait for REQUEST_QUEUE_MS. A slow
-   * source therefore delays few blocks, and a source that serves many devices is asked for a block only shortly before
-   * it can send the block.
+   * Adjusts the window after a block has arrived `tookMs` after its request. The window grows until requests queue at
+   * the source for REQUEST_QUEUE_MS, and shrinks beyond that. So a slow source holds up few blocks, and a source that
+   * serves many devices is asked for a block only shortly before it can send it.
    */
   onBlock(tookMs: number): void {
     const step = tookMs <= (this.peer.roundTripMs ?? 0) + REQUEST_QUEUE_MS ? 1 : -1;

@@ -18,9 +18,9 @@ const KEY_PAGES = [...'0123456789abcdef'];
 const FILES_IN_ONE_PAGE_MAX = 1000;
 
 /**
- * [FILE-27] A device with many files reads only the rows of the roots that it needs. Nothing may add a file to the
- * registry before the file's root is loaded, or the new file would replace the stored file. A row that is not loaded
- * therefore never changes, and may be read twice.
+ * [FILE-27] A device with many files loads their rows lazily, by root hash. Callers must load a root before they add a
+ * file with that root to the registry, or the new file would overwrite the stored one. Because of this rule, a row
+ * cannot change before it is loaded, so it is safe for two concurrent loads to read it.
  */
 export class StoredFiles {
   /** Is true while some rows have not been read. */
@@ -148,8 +148,8 @@ export async function loadStoredFiles(
   }
   for (const { blob } of files) orphans?.delete(blob);
   for (const blob of newBlobs) orphans?.delete(blob);
-  // Nothing is deleted if a row is unreadable, because any content may belong to that row. Failed deletions are retried
-  // when all rows are read again.
+  // If any row is corrupt, no blob is deleted, because a blob that looks orphaned may belong to that row. Failed
+  // deletions are retried the next time that all rows are loaded.
   if (orphans !== undefined && unread === 0) removeOrphans([...orphans], stores).catch(() => {});
   return files;
 }

@@ -86,7 +86,7 @@ export class Swarm {
     });
   }
 
-  /** Loads the files that this device stores, or prepares for loading them one by one. All other methods depend on this step. */
+  /** Loads the stored files or, if there are many, sets up lazy loading. All other methods depend on this step. */
   load(): Promise<void> {
     const { readsAllFiles = false } = this.#deps.platform;
     this.#loading ??= this.settings.load().then(() => this.stored.start(readsAllFiles));
@@ -199,7 +199,10 @@ export class Swarm {
     return known === undefined;
   }
 
-  /** Nothing may delete the file with the given id while `offer` shares the file and writes its entry. */
+  /**
+   * Runs `offer`, which shares a file and writes the message that offers it. Code that deletes files must wait for
+   * `runningOffer(id)` meanwhile.
+   */
   whileOffering<T>(id: string, offer: () => Promise<T>): Promise<T> {
     return this.#runningOffers.run(id, offer);
   }
@@ -213,8 +216,8 @@ export class Swarm {
   }
 
   /**
-   * [CLI-47] The copies that a device (id in hex) confirmed before `beforeMs` no longer count, until the device
-   * confirms them again.
+   * [CLI-47] Forgets which files a device (id in hex) confirmed having before `beforeMs`, and asks again. This is for a
+   * device that was restored from a backup, and so may have lost files.
    */
   async withdrawCopies(device: string, beforeMs: number): Promise<void> {
     await this.loadAll();
@@ -241,7 +244,7 @@ export class Swarm {
     this.#deps.onSent(id, poolOfOffer(offer));
   }
 
-  /** Serves a file in a further pool, including the blocks that arrive later. */
+  /** Lets the devices of one more pool download the file, including the blocks that this device gets later. */
   serve(id: string, pool: string): void {
     const file = this.file(id);
     if (file === undefined || file.servedPools.has(pool)) return;
@@ -315,8 +318,8 @@ export class Swarm {
   }
 
   /**
-   * Detects that an original was moved, changed or deleted, or that it is back. The file's row is kept while the
-   * original is missing.
+   * For a file that is read in place from the person's disk, detects that the original was moved, changed or deleted,
+   * or that it is back. The file's row is not deleted while the original is missing.
    */
   async checkOriginal(id: string): Promise<void> {
     const file = this.file(id);
@@ -339,7 +342,8 @@ export class Swarm {
     const { file, download, otherWay } = fileState;
     file.use.requests.add(requestKey(pool));
     if (file.complete) {
-      // [FILE-5] If the file came from another pool, a feature may have a way to get the sample blocks.
+      // [FILE-5] A file from another pool is served in this pool only after sample blocks prove that this pool has it
+      // too. Reporting a change lets the mailbox client try to fetch those blocks.
       if (!file.servedPools.has(pool)) this.#deps.onChanged(file.id);
       return;
     }
@@ -405,8 +409,8 @@ export class Swarm {
   }
 
   /**
-   * Returns the roots of the files that were requested in a pool and that no connected device is sending. Whispered
-   * files do not count as being in the pool.
+   * Returns the roots of the pool's files that the person has requested but no peer is sending. Whispered files are
+   * left out.
    */
   stalledRoots(pool: string): readonly Bytes[] {
     return [...this.#registry.awaited.all()]
@@ -416,7 +420,7 @@ export class Swarm {
   }
 
   servesRoot(pool: string, root: Bytes): boolean {
-    // An unloaded root is loaded in the background, because the device that lacks the file will ask again.
+    // If the file's row is not loaded yet, this call returns false and starts loading it. The peer will ask again.
     this.#whenLoaded([root], () => {});
     return this.#registry
       .ofRoot(root)
@@ -442,7 +446,7 @@ export class Swarm {
     else {
       this.exchange.endDownload(fileState);
       for (const pool of fileState.pools) this.exchange.seek(pool, [fileState]);
-      // A feature may have another way to get the blocks.
+      // No peer can send the blocks. Reporting a change lets the mailbox client try to fetch them.
       this.#deps.onChanged(fileState.file.id);
     }
   }

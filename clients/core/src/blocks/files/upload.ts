@@ -1,5 +1,5 @@
-// Sends requested blocks on one connection, in order, reading ahead of the channel without exceeding its buffer
-// limit.
+// Sends requested blocks on one connection, in order. The next few blocks are read from disk in advance, and sending
+// pauses while the channel's buffer is full.
 
 import { BLOCK_FRAME_BYTES_MAX, type Bytes, encodeBlockFrame } from '@rockpool/protocol';
 import { freeBuffer } from '../../base/free-buffer.ts';

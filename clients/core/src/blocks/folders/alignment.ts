@@ -1,7 +1,7 @@
-// Chooses the files whose content starts at a block boundary of the archive. The blocks from such a file onwards do not
-// depend on what lies before the file, so a receiver finds them in an earlier version of the folder. Each aligned file
-// costs half a block of padding on average. Changing the choice would break existing offers, because a device that
-// reads a folder in place computes the folder's archive again after each start.
+// A folder is sent as a tar archive, and this module chooses the files that are padded to start at a block boundary.
+// The blocks after such a boundary stay the same when earlier files change, so a receiver can reuse them from an older
+// version of the folder. Each aligned file costs half a block of padding on average. Do not change the selection: a
+// folder that is read in place is packed again after each start, and must give the bytes that were offered.
 
 import type { Bytes } from '@rockpool/protocol';
 import { FOLDER_ALIGNED_BYTES } from '../limits.ts';

@@ -1,5 +1,5 @@
-// Packs a folder into one archive file, and opens such an archive. Neither direction stores anything: each read
-// computes its slice.
+// Presents a folder as one tar archive, and an archive as a list of files. Nothing is written to disk: each read
+// computes the requested bytes on demand.
 
 import type { Bytes } from '@rockpool/protocol';
 import type { ActionResult } from '../../base/result.ts';
@@ -27,8 +27,8 @@ export type ArchivedMember = FolderMember & Pick<Place, 'offset'>;
 
 interface PackOptions {
   /**
-   * Tells tar which paths are not UTF-8. The marking is optional because it changes the archive's bytes, and a folder
-   * that is read in place must keep the bytes with which it was offered.
+   * If true, paths that are not UTF-8 are marked as binary in their tar headers. This changes the archive's bytes, so
+   * it must stay off when repacking a folder that was first offered without the marks.
    */
   readonly marksBinaryPaths?: boolean | undefined;
 }
@@ -92,7 +92,8 @@ export async function openFolder(
   if (length === undefined || length > end) return failed('FOLDER_DAMAGED');
   const entries = decodeManifest(await archive.read(end - length, length));
   const layout = entries && layOut(entries);
-  // [FILE-11] The length must match, so that no two entries share bytes and a small archive cannot fill a disk.
+  // [FILE-11] The sizes in the manifest must add up to the archive's real length. Then no two entries share bytes, and
+  // a small archive cannot expand to fill a disk.
   if (layout?.length !== end - length) return failed('FOLDER_DAMAGED');
   return succeeded(
     layout.placed.map(({ headerOffset: _, isAligned: __, ...entry }): ArchivedMember => {

@@ -9,8 +9,8 @@ export function isImported(entry: Entry): boolean {
 }
 
 /**
- * [FILE-25] A second import of the same export, for example with better names, uses the first import's folders, so the
- * folders are kept while that import exists.
+ * [FILE-25] Returns the attachment folders to delete along with an imported chat `history`. Returns none if the same
+ * chat was imported a second time, for example with better names, because both imports share the folders.
  */
 export function foldersDeletedWith(history: FileEntry, files: readonly FileEntry[]): FileEntry[] {
   const title = history.name.replace(/\.jsonl$/, '');

@@ -21,7 +21,7 @@ export interface SafePath {
 interface Folder extends SafePath {
   /** The map's keys are the names that the sender gave. */
   readonly folders: Map<string, Folder>;
-  /** Maps each name that is in use to the last number that was tried for it. */
+  /** Maps each name in use to the last number appended to make a duplicate unique, such as 2 for `a (2).txt`. */
   readonly taken: Map<string, number>;
 }
 
@@ -47,7 +47,7 @@ export function safePaths(
   let folders = 0;
   return entries.map(({ path, kind }) => {
     const parts = oneCharacterPerByte(path).split('/');
-    // The number of folders is limited here, because a few deep paths can imply millions of folders.
+    // Deep paths can imply millions of folders. Once FOLDER_ENTRIES_MAX exist, each later path becomes one flat name.
     const depthMax = folders < FOLDER_ENTRIES_MAX ? FOLDER_DEPTH_MAX : 1;
     const last = parts.splice(depthMax - 1).join('/') || undefined;
     const name = last ?? parts.pop() ?? '';
@@ -72,7 +72,7 @@ function folderIn(parent: Folder, name: string, rules: NameRules): Folder {
   return folder;
 }
 
-/** `given` has one character per byte. */
+/** Reserves a safe, unique name in a folder. `given` is the sender's name, with one character for each raw byte. */
 function takeName({ names, isRenamed, taken }: Folder, given: string, rules: NameRules): SafePath {
   const isLinux = rules === 'linux';
   const text = isLinux ? given : UTF8.decode(bytesOf(given));

@@ -53,9 +53,8 @@ function padded(length: number, unit = RECORD_BYTES): number {
 }
 
 /**
- * A path in an extended header counts as UTF-8 unless the `hdrcharset` field comes with it, and bsdtar fails on a path
- * that is not UTF-8. The field may only replace padding, because readers of all releases compute the positions of
- * entries without it.
+ * Adds `hdrcharset=BINARY` for a path that is not UTF-8, because bsdtar fails on such a path otherwise. The field is
+ * added only if it fits in the existing padding, because all Rockpool releases compute the entries' offsets without it.
  */
 function withCharset(fields: Bytes, path: Bytes, bytesMax: number): Bytes {
   if (isUtf8(path)) return fields;

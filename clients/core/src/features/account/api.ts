@@ -57,11 +57,11 @@ export const account = {
     shutOutDevice: onDevice<
       (deviceId: Id, passkeyId?: Id, otherIds?: readonly Id[], paperKey?: string) => Acted
     >({ remote: 'here', order: 'queued' }),
-    /** Revokes the keys and devices that `Me.leftOpen` reports, after a passkey prompt. */
+    /** Revokes the keys and devices that an earlier removal left valid (`Me.leftOpen`), after a passkey prompt. */
     completeRemovals: onDevice<(paperKey?: string) => Acted>({ remote: 'here', order: 'queued' }),
     /**
-     * Creates a passkey in an authenticator that has none for this account. If the person's data is saved for
-     * restoring, a second prompt enables the new passkey to decrypt that data.
+     * Creates a passkey in an authenticator that has none for this account. If the account's restore feature is on, a
+     * second prompt lets the new passkey decrypt the saved data too.
      */
     createPasskey: onDevice<() => Acted<NewPasskey>>({ remote: 'here', order: 'queued' }),
     /**

@@ -46,8 +46,8 @@ export async function createPasskey(engine: FeatureContext): Promise<ActionResul
   const rpId = engine.session.hello?.rpId;
   if (state === undefined || rpId === undefined) return failed('OFFLINE');
   const made = await registerPasskey(engine, rpId, state);
-  // The new passkey is tried at once, because the person may have put it away by the time the existing passkey has
-  // confirmed it.
+  // To decrypt the data saved for a restore, the new passkey needs a second prompt. That prompt comes immediately,
+  // because the person may put the authenticator away before confirming the change with an existing passkey.
   const isSaving = engine.view().me?.restore?.isOn;
   const trial = made.ok && isSaving && (await tryNewPasskey(engine, made.value));
   if (trial) trialsOf(engine)?.track(trial);
@@ -138,7 +138,10 @@ export async function changeAccount(
   return succeeded();
 }
 
-/** [CLI-45] Returns the chain entry's first signature. A placeholder passkey cannot sign, and gives no access to the account. */
+/**
+ * [CLI-45] Has a passkey or the paper key sign the chain entry. An account created without a passkey has a placeholder
+ * credential, which cannot sign and so does not count as a passkey here.
+ */
 async function authorize(
   engine: FeatureContext,
   chainEntry: Bytes,

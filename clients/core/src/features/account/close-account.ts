@@ -13,7 +13,7 @@ import { failed } from '../pools/api.ts';
 import { endMembership, isOnlyOwner } from '../pools/revoke-access.ts';
 import { changeAccount, ownState } from './change-account.ts';
 
-/** Changes nothing until the passkey has signed, and nothing at all if other members would remain in a pool without an owner. */
+/** Changes nothing until the passkey has signed. Fails if the person is the only owner of a pool with other members. */
 export async function closeAccount(
   engine: FeatureContext,
   paperKey?: string,
@@ -29,8 +29,8 @@ export async function closeAccount(
   const leaveAll = async (signedSeq: number): Promise<ActionResult> => {
     const refreshed = await engine.chains.refreshUser(account.user);
     if (refreshed === 'offline') return failed('OFFLINE');
-    // Another chain entry arrived during the prompt, so the node will refuse the signed entry and the person will be
-    // prompted again.
+    // If the account's chain grew during the prompt, no pool is left yet. The node will refuse the outdated entry, and
+    // the person will be prompted again.
     if (ownState(engine)?.seq !== signedSeq) return succeeded();
     if (isNeeded()) return failed('POOL_ONLY_OWNER');
     for (const openPool of pools()) {
@@ -40,7 +40,7 @@ export async function closeAccount(
     const own = engine.openPools.get(userId);
     if (own?.view().backup?.isOn) {
       backedUp = own;
-      // The backup is switched off first, because a closed account cannot get a ticket to delete its backup.
+      // The backup of "My devices" is deleted first, because a closed account has no access to the backup server.
       await switchBackup(own, 'off');
     }
     return succeeded();

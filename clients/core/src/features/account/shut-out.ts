@@ -1,5 +1,5 @@
-// Revokes devices of the account, including every id that they have had. A passkey or the paper key signs the
-// revocation.
+// Revokes devices of the account. A device gets a new id whenever it renews its keys, so all its ids are revoked. A
+// passkey or the paper key signs the revocation.
 
 import {
   type Bytes,
@@ -50,9 +50,9 @@ export async function completeRemovals(
 }
 
 /**
- * Returns the devices' ids with their former and later ids, because a device may renew its keys while the person reads
- * the confirmation. Ids that are already revoked are omitted. If one chain entry cannot list all ids, those that can
- * still sign are preferred.
+ * Returns all ids of the given devices that are not revoked yet. This includes former ids, and also newer ones, because
+ * a device may renew its keys while the person reads the confirmation dialog. If there are too many for one chain
+ * entry, the ids whose keys are still valid are preferred.
  */
 export function allIdsOf(
   engine: FeatureContext,

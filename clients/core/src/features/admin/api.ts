@@ -14,7 +14,7 @@ export interface AdminAnswer {
 
 declare module '../../view/account.ts' {
   interface Me {
-    /** The labels that this person has given to accounts are keyed by account id. The field is omitted if there are none. */
+    /** Maps account ids to the labels that this administrator has given them. Omitted if there are none. */
     readonly accountLabels?: Readonly<Record<string, string>>;
   }
 }

@@ -25,11 +25,11 @@ export type AlwaysOnUpdate =
    * which this device has the last copy.
    */
   | ({ readonly event: 'skipped'; readonly lastCopyBytes?: number } & AboutFile)
-  /** The messages and the files that cannot be deleted together exceed the disk limit. */
+  /** The disk limit is exceeded, and everything still stored is either a message or a file that must not be deleted. */
   | { readonly event: 'overLimit'; readonly lastCopyBytes?: number }
   /** The servers have accepted or refused this device's offer to keep pools for everybody. */
   | { readonly event: 'offering'; readonly refusal?: ActionError }
-  /** The agent could not join a pool with an invite that answered its offer. */
+  /** Somebody invited the agent to keep a pool, but the agent could not join it. */
   | { readonly event: 'notJoined'; readonly refusal: ActionError }
-  /** The agent has joined a pool with an invite that answered its offer, or left such a pool because it was the last member. */
+  /** `keeping`: the agent has joined a pool to keep it for others. `abandoned`: it has left one as its last member. */
   | { readonly event: 'keeping' | 'abandoned'; readonly pool: PoolName };

@@ -1,6 +1,6 @@
-// Keeps a device within a disk limit. The class decides which files are fetched, and wraps the engine's blob port:
-// files of lower rank are deleted only when a block is about to be written that would exceed the limit. So a false
-// offer of a huge file deletes nothing.
+// Keeps a device within a disk limit, by choosing which files to download and by wrapping the engine's blob port.
+// Low-priority files are deleted only when a block is about to be written that would exceed the limit. So a member
+// cannot cause deletions merely by offering a huge file that never arrives.
 
 import { SerialQueue } from '@rockpool/async/serial-queue';
 import type { BlobPort } from '../../base/ports.ts';
@@ -136,8 +136,8 @@ export class DiskLimit {
   }
 
   /**
-   * Returns a predicate for the files that are never deleted: those that the person has offered, has chosen to keep or
-   * has a valid file link to, and last copies.
+   * Returns a predicate for the files that are never deleted: files that the person has sent, marked to keep, or shared
+   * by a link that is still valid, and files of which this device has the last reliable copy.
    */
   #stays(): (file: SharedFile | undefined) => boolean {
     const engine = this.#deps.engine();
@@ -148,7 +148,7 @@ export class DiskLimit {
         .flatMap((entryId) => openPools.map(({ files }) => files.ofEntry(entryId)?.id)),
     );
     const keepers = new FileKeepers(engine.openPools);
-    // Only a file that this device has offered is complete without being wanted.
+    // Downloads set `wanted`, so a complete file without that flag is one that this device has sent.
     return (file) =>
       file?.complete === true &&
       (!file.wanted ||
@@ -157,7 +157,7 @@ export class DiskLimit {
         isLastCopy(keepers.standing(file.id)));
   }
 
-  /** Returns the size of the last copies, which the person could save elsewhere to free space. */
+  /** Sums the received files of which this device has the last copy. The person could move them to free space. */
   #lastCopies(): { lastCopyBytes?: number } {
     const { swarm, openPools } = this.#deps.engine();
     const keepers = new FileKeepers(openPools);
@@ -207,8 +207,8 @@ export class DiskLimit {
   }
 
   /**
-   * Deletes files, lowest rank first, until `bytes` fit, but stops at the file `forId`. Resolves to false if there is
-   * still too little space.
+   * Deletes files, lowest rank first, until `bytes` fit. `forId` is the file that needs the space; only files ranked
+   * below it are deleted. Resolves to false if there is still too little space.
    */
   async #makeSpace(bytes: number, forId?: string): Promise<boolean> {
     const { swarm } = this.#deps.engine();
@@ -244,7 +244,7 @@ export class DiskLimit {
     }
   }
 
-  /** A file that is known but not wanted has been deleted, and is fetched again only if somebody offers it again. */
+  /** A `file` without `wanted` was deleted earlier, so it is downloaded again only if somebody offers it again. */
   #isToFetch(
     { id, isAutomatic }: RankedFile,
     entry: FileEntry,

@@ -35,8 +35,8 @@ export class OpenOffer {
   /** Sends the offer, which is valid until the socket closes. A refused offer may be accepted later. */
   async offer(): Promise<void> {
     const { session } = this.#engine;
-    // A device that is registered as another kind needs new keys first, and makes the offer on the new socket that
-    // follows.
+    // If this device's keys were not registered as those of an always-on device, it must get new keys first. It then
+    // reconnects, and makes the offer on the new socket.
     if (hasOtherKind(this.#engine)) return;
     const refused = await session.sendOnce({ type: 'anchorOffer' });
     const answer = refused === 'offline' ? this.#answer : (refused?.code ?? 'ok');

@@ -30,8 +30,8 @@ function byRank(a: RankedFile, b: RankedFile): number {
 }
 
 /**
- * Returns the files of kept pools first, then those of pinned messages, then the newest. `requestedMs` maps a file id
- * to the time at which the person requested the file.
+ * Sorts files from highest to lowest priority: by whether this device is set to keep their pool, then by whether their
+ * message is pinned, then by recency. `requestedMs` maps a file id to the time at which the person requested the file.
  */
 export function rankFiles(
   { openPools, swarm, platform }: Pick<FeatureContext, 'openPools' | 'swarm' | 'platform'>,

@@ -1,5 +1,5 @@
-// Declares the actions that issue and revoke passes for apps that use `rockpool/room`
-// (docs/internals/protocol/apps.md).
+// Declares the actions that issue and revoke app passes. A pass is a signed credential with which an app that uses
+// `rockpool/room` acts for the person in one pool (docs/internals/protocol/apps.md).
 
 import { failuresOf } from '../../base/result.ts';
 import type { Acted } from '../../engine/feature.ts';
@@ -9,7 +9,7 @@ import type { Id } from '../../view/entries.ts';
 export interface AppPassView {
   readonly id: Id;
   readonly poolId: Id;
-  /** The origin is omitted for a program that does not connect to any web pages. */
+  /** The app's web origin. It is omitted for a native program that connects to no web pages. */
   readonly origin?: string;
   readonly madeMs: number;
   readonly expiryMs: number;
@@ -58,7 +58,10 @@ export const apps = {
     approveApp: inPool<(poolId: Id, request: string) => Acted<{ readonly address: string }>>({
       isNotForOwnPool: true,
     }),
-    /** Signs a pass for a program. The returned `line` contains the pass's private key, which this device does not keep. */
+    /**
+     * Signs a pass for a program outside the browser. The returned `line` is the text to give to that program. It
+     * contains the pass's private key, which this device does not store.
+     */
     makeProgramPass: inPool<
       (poolId: Id, options: ProgramPassOptions) => Acted<AppPassView & { readonly line: string }>
     >({ isNotForOwnPool: true }),

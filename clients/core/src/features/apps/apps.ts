@@ -27,13 +27,13 @@ export function start(engine: FeatureContext, signIn: SignIn): DevicePluginOf<ty
   const kept = new StoredPasses(engine, signIn);
   let shown: readonly AppPassView[] = [];
 
-  /** [APP-30] */
+  /** [APP-30] Signs a pass for the app's public `key`, and stores the pass before returning it. */
   async function sign(openPool: BasePool, origin: string, key: Bytes, lifeMs: number) {
     // The expiry uses the servers' time, which a newly opened page knows only once it has connected.
     if ((await engine.session.connection('auth')) === undefined) return failed('OFFLINE');
     const { realm, user, device, expiry: signedInUntilMs } = openPool.self;
     const person = openPool.people.person(openPool.userId);
-    // A new device may know the person's name before it has received their records in this pool.
+    // A new device may not have the person's name record in this pool yet, so it falls back to the account's name.
     const { name } = (person.isNameUnknown && engine.view().me) || person;
     const member = { name, salt: engine.platform.random.bytes(NAME_SALT_BYTES) };
     const untilMs = Math.floor(engine.session.nowMs() + lifeMs);

@@ -101,8 +101,8 @@ export class StoredPasses {
   #askForEnd(pass: AppPass) {
     const engine = this.#engine;
     const account = engine.account();
-    // A node accepts a revocation only from the keys that signed the pass. If former keys of this device signed it,
-    // those keys revoke themselves, which also revokes their passes.
+    // A node accepts a revocation only from the keys that signed the pass. If this device has renewed its keys since,
+    // it revokes the old keys instead, which invalidates all passes that they signed.
     if (account && !equalBytes(pass.device, account.device)) return revokeRetiredKeys(engine);
     const { expiry } = pass;
     return engine.session.request({ type: 'endAppPass', pass: appPassId(pass), expiry });
@@ -114,7 +114,7 @@ export class StoredPasses {
     if (pool === undefined || user === undefined) return true;
     const states = { realm: pass.realm, pool: newestState(pool), user: newestState(user) };
     const judged = validateAppPass(pass, states, session.nowMs());
-    // APP_PASS_INVALID does not count, because it may only mean that this device's clock is behind.
+    // APP_PASS_INVALID does not prove that the pass has ended: it can also result from this device's clock being slow.
     return !judged.ok && judged.code !== 'APP_PASS_INVALID';
   }
 

@@ -1,5 +1,5 @@
-// Declares exports and imports for the user interfaces, which only write and read the files, as a folder or as a ZIP
-// file.
+// Declares the actions that export and import a person's pools. The engine produces and parses the files' content; the
+// user interface only saves or opens them, as a folder or a ZIP file.
 
 import { failuresOf } from '../../base/result.ts';
 import type { Acted } from '../../engine/feature.ts';
@@ -41,7 +41,7 @@ export interface ImportReport {
   readonly present: number;
   /** Counts the messages that are damaged or that no member signed. */
   readonly refusedMessages: number;
-  /** Counts the files whose content matches no offer in their pool. */
+  /** Counts the files whose content matches no file message in their pool. */
   readonly refusedFiles: number;
   /** Counts the pools of which this person is not a member, as far as this device knows. */
   readonly foreignPools: number;

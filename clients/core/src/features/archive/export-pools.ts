@@ -18,8 +18,8 @@ const PIECE_CHARACTERS = 64 * 1024;
 /** Each message is exported three times: in the signed history, in the HTML file and in the JSON file. */
 const COPIES = 3;
 /**
- * A pool is kept open for this long, because the caller reads the exported files after the action has returned. A pool
- * that has closed by then is still read, in its last state.
+ * Each pool stays open for this long, because the caller reads the exported files after the action has returned.
+ * Reading still works once a pool has closed, and gives the state in which it closed.
  */
 const KEPT_OPEN_MS = 60_000;
 
@@ -127,7 +127,7 @@ async function* historyOf(
     yield encodePart({ kind: 'links', chain: 'pool', ref: pool, links: chainEntries });
   }
   const records: WireRecord[] = [];
-  // Relations of expired messages are filtered out, because they may not have been deleted yet.
+  // Edits, reactions and other relations to expired messages may still be in the store, and are left out of the export.
   const part = async () =>
     encodePart({ kind: 'records', records: await logs.expired.withoutOrphans(records.splice(0)) });
   for await (const wire of history.wires()) {

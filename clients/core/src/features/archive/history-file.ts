@@ -1,6 +1,6 @@
-// Encodes and decodes `history.rockpool`, which has an exported pool's chains and records as stored, so that they can
-// be verified again. The file is a sequence of parts, each a four-byte length followed by CBOR. The last part shows
-// that the file is complete.
+// Encodes and decodes `history.rockpool`, which has an exported pool's chains and records with their signatures, so
+// that an import can verify them. The file is a sequence of parts, each a four-byte length followed by CBOR. A final
+// `end` part shows that the file is complete.
 
 import {
   array,

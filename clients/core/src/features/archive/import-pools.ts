@@ -1,5 +1,5 @@
 // Imports what another device has exported. The export's chains and records are verified like those from a node or a
-// peer, and a file is accepted only if its content matches an offer in the pool.
+// peer, and a file is accepted only if its content matches a file that was sent in the pool.
 
 import {
   type AnyHeader,
@@ -121,10 +121,7 @@ async function importParts(
   return part?.kind === 'end';
 }
 
-/**
- * Only text messages with a body are counted. Names and retracted messages are records too, but a person would not
- * count them.
- */
+/** The import's report counts only text messages with a body. Name changes and retracted messages are left out. */
 function isText({ kind }: AnyHeader, { body }: WireRecord): boolean {
   return kind === 'text' && body !== undefined;
 }
@@ -165,8 +162,8 @@ class ArchivedChainEntries {
 }
 
 /**
- * Reads the chains from the export, because a server may have lost chain entries, and does not send former members'
- * chains to new devices.
+ * Reads the chains from the export instead of from a node. A node may have lost chain entries, and it does not send
+ * former members' chains to new devices.
  */
 async function readChains(
   engine: FeatureContext,

@@ -29,12 +29,12 @@ export class WholeHistory {
   readonly #logs: PoolLogs;
   readonly #entries: PoolEntries;
   readonly #lengths: ReadonlyMap<string, number>;
-  /** These timeline entries are always in memory, so they are not read from the store. */
+  /** These entries, such as files, whispers and membership changes, are always in memory and need no reading. */
   readonly #others;
   #hasRelations = false;
   /**
-   * The field caches the result of the last `readEntries`. Each list is returned only once, so that no later export
-   * includes something that has since been deleted.
+   * Caches the result of the last `readEntries`. Each list is used only once, so that a later export cannot include a
+   * message that has since been deleted.
    */
   #kept: { entries?: Entry[] | undefined; wires?: WireRecord[] | undefined } = {};
 

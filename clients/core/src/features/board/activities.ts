@@ -1,5 +1,5 @@
-// [BOARD-5] Exchanges pointers and previews with the connected viewers of a board. Only each device's newest frame
-// counts.
+// [BOARD-5] Exchanges mouse pointers and previews of unfinished changes with the connected viewers of a whiteboard.
+// Each frame from a device replaces its previous frame.
 
 import { type Bytes, toHex } from '@rockpool/protocol';
 import { BOARD_DISTANCE_MAX, BOARD_PREVIEW_BYTES_MAX } from '@rockpool/protocol/limits';
@@ -9,7 +9,7 @@ import type { LivePeer, TopicDeps } from '../../pool/live/topic.ts';
 import type { BoardActivity, BoardViewer } from './api.ts';
 import { BOARD_FRAME_PAUSE_MS, BOARD_FRAMES_PER_MINUTE_MAX } from './limits.ts';
 
-/** A connection with more than this many bytes buffered gets the newest frame later, so that pointers do not delay records. */
+/** No frame is sent while a connection has more than this buffered, so that pointer updates do not delay records. */
 const BUFFERED_BYTES_MAX = 2 * BOARD_PREVIEW_BYTES_MAX;
 
 export class Activities {
@@ -35,7 +35,7 @@ export class Activities {
     this.#viewers = new Set(devices);
     for (const device of before) if (!this.#viewers.has(device)) this.forget(device);
     for (const device of devices) if (!before.has(device)) this.#due.add(device);
-    // A new viewer's frame may have arrived before its announcement.
+    // A device's first frame may have arrived before the announcement that it is viewing the board.
     if (devices.some((it) => !before.has(it) && this.#frames.has(it))) this.#onChanged();
     if (devices.length > 0) this.#send();
     else this.#endPause();

@@ -7,7 +7,7 @@ import { inPool } from '../../engine/feature.ts';
 import type { Id } from '../../view/entries.ts';
 
 export interface BoardUpdate {
-  /** The id is the position of the update's record in the logs. */
+  /** The id consists of the log and the sequence number of the update's record. */
   readonly id: Id;
   /**
    * The order is a safe integer that grows with the time of the update's record. Of two changes to the same object, the
@@ -60,8 +60,8 @@ export interface OpenBoard {
   /** Replaces the pointer and preview that other viewers see for this device. Resolves to false once the board is closed. */
   show(activity: BoardActivity): Promise<boolean>;
   /**
-   * Deletes updates on every device and server. An owner can delete any update, and other people only their own. Open
-   * boards are not told, so a later update must hide the deleted content. Rejects if the store fails.
+   * Deletes updates on every device and server. An owner can delete any update, and other people only their own. Boards
+   * that are already open keep showing the content, unless a later update hides it. Rejects if the store fails.
    */
   retract(ids: readonly Id[]): Promise<void>;
   close(): Promise<void>;

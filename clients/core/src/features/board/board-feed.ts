@@ -16,7 +16,7 @@ export interface BoardSource {
   read(): AsyncIterable<readonly BoardUpdate[]>;
   /** Tells the watcher of changes until the returned function is called. */
   watch(watcher: BoardWatcher): () => void;
-  /** Called when roles, rules or blocked people may have changed. */
+  /** Called when the members' roles, the pool's rules on who may write, or the blocked people may have changed. */
   onMembersChanged(): void;
 }
 

@@ -11,7 +11,7 @@ import { letsWrite } from '../../view/default-rules.ts';
 import type { BoardUpdate } from './api.ts';
 import type { BoardSource, BoardWatcher } from './board-feed.ts';
 
-/** This is the latest time for which `order` is still a safe integer, and falls in the year 2109. */
+/** Later times, from the year 2109 on, would make `BoardUpdate.order` exceed the safe integers. */
 const ORDER_MS_MAX = 2 ** 42 - 2 ** 20;
 
 export class BoardRecords implements BoardSource {
@@ -41,8 +41,7 @@ export class BoardRecords implements BoardSource {
   }
 
   /**
-   * Reads the logs backwards, always continuing with the log whose last read record is the newest, so that stopping
-   * early omits the oldest updates.
+   * Reads all logs backwards, merged roughly by time, so that a caller that stops early misses only the oldest updates.
    */
   async *read(): AsyncIterable<readonly BoardUpdate[]> {
     const { reader } = this.#openPool.logs;
@@ -65,12 +64,11 @@ export class BoardRecords implements BoardSource {
 
   remove(record: StoredRecord): void {
     if (record.header.kind !== 'board' || record.wire.body === undefined) return;
-    // A retraction does not outdate the board, or else each stroke of the eraser would make all viewers read the board
-    // again.
+    // A retraction does not make viewers read the board again, because that would happen on each stroke of the eraser.
     if (!this.#openPool.logs.isRetracted(record)) this.#outdate();
   }
 
-  /** [BOARD-6] */
+  /** [BOARD-6] Retracts the given updates. Other people's updates are skipped, unless this person is an owner. */
   async retract(ids: readonly string[]): Promise<void> {
     const openPool = this.#openPool;
     const retract = async (id: string) => {
@@ -103,7 +101,7 @@ export class BoardRecords implements BoardSource {
     return authors.isOrWasOwner(user, Number.POSITIVE_INFINITY) ? 'owner' : 'member';
   }
 
-  /** [BOARD-2] */
+  /** [BOARD-2] Returns the record's update, unless it is deleted, or its author is blocked or could not write. */
   #updateOf(record: StoredRecord): BoardUpdate | undefined {
     const { rules, authors, logs } = this.#openPool;
     const { header, logKey } = record;
@@ -120,7 +118,7 @@ export class BoardRecords implements BoardSource {
   }
 }
 
-/** [BOARD-3] */
+/** [BOARD-3] Packs the record's time, counter and device into one number, which decides between conflicting updates. */
 function orderOf(record: StoredRecord): number {
   const { header, arrivedMs } = record;
   // The sequence number breaks ties, because records from a device whose clock is far ahead are ordered by arrival, and

@@ -77,7 +77,7 @@ class Board implements Topic {
         if (!feed.isClosed) this.#activities.show(activity);
         return !feed.isClosed;
       },
-      // A closed board retracts nothing, because its ids are log positions that may have other records by now.
+      // After the board has closed, the ids may be stale: they are log positions, which may hold other records by then.
       retract: (ids) => this.#source.retract(feed.isClosed ? [] : ids),
       close: async () => feed.close(),
     });

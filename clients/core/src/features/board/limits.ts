@@ -5,8 +5,8 @@ export const BOARD_BYTES_MAX = 32 * 1024 * 1024;
 /** A board is read, newest first, until it has this many records. Older records are omitted. */
 export const BOARD_RECORDS_MAX = 100_000;
 /**
- * One device may add at most this much to a board in a day. This is half of what peers keep from one author, so that
- * space remains for messages.
+ * One device may add at most this much to a board in a day. This is half of what peers accept from one author, so that
+ * the other half remains for messages.
  */
 export const BOARD_BYTES_PER_DAY_MAX = 8 * 1024 * 1024;
 /** At most this many tabs and programs can have the same board open on one device. Opening another closes the oldest. */

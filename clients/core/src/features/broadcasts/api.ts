@@ -45,9 +45,9 @@ export interface BroadcastView extends BroadcastTracks {
   /** The field is true if this device is the broadcast's source. */
   readonly isHere: boolean;
   readonly relays: BroadcastRelays;
-  /** The source says that it is recording the broadcast. It sends the recording as a file. */
+  /** The source has announced that it records the broadcast, in order to send the recording as a file. */
   readonly isRecorded: boolean;
-  /** Listeners of a film should buffer a few seconds. The field is omitted if false. */
+  /** Smooth playback matters more than low delay, so listeners should buffer a few seconds. Omitted if false. */
   readonly isFilm?: boolean;
   /** In a closed broadcast, the source decides who may listen. */
   readonly isClosed: boolean;
@@ -60,7 +60,7 @@ export interface SourceStatus {
   readonly listeners: number;
   /** Counts the listeners whose sound has had gaps in the last few seconds. */
   readonly withGaps?: number;
-  /** Counts the listeners that have shown only some of the pictures. */
+  /** Counts the listeners that have shown only some of the video frames. */
   readonly withFewerPictures?: number;
   /** Counts the devices to which the source sends directly, which are at most three. */
   readonly copies: number;
@@ -98,11 +98,11 @@ export interface ListenerStatus {
   readonly delayMs: number;
   /** This share of the packets was lost in the last few seconds. */
   readonly lossPercent: number;
-  /** This share of the pictures was skipped in the last few seconds, because the path is too slow for them. */
+  /** This share of the video was skipped in the last few seconds, because the network path is too slow for it. */
   readonly thinnedPercent?: number;
   /**
-   * This is the sum of the round-trip times of all hops from the source. A packet that the network loses arrives a few
-   * round trips late.
+   * This is the sum of the round-trip times of all hops from the source. A lost packet is retransmitted, and so arrives
+   * late by a few times this value.
    */
   readonly roundTripMs?: number;
   /** Counts the connections between the source and this device. */
@@ -112,8 +112,8 @@ export interface ListenerStatus {
 }
 
 /**
- * Reports how much of each track a listener has actually played in the last few seconds. For an omitted field, the
- * share that arrived is used.
+ * Reports how much of each track a listener has actually played in the last few seconds. If a field is omitted, the
+ * engine assumes that all that arrived was played.
  */
 export interface Played {
   readonly soundPercent?: number;
@@ -122,7 +122,7 @@ export interface Played {
 
 export interface ListeningSession {
   stop(): void;
-  /** Reports playback, so that the source learns how many of its listeners play too little of the broadcast. */
+  /** Reports the quality of playback, so that the source learns how many listeners have gaps in sound or video. */
   report?(played: Played): void;
 }
 

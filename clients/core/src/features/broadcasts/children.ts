@@ -93,7 +93,7 @@ export class Children {
     };
   }
 
-  /** Returns the best places for a new listener, at this device or below it in the tree. */
+  /** Returns the best parents for a new listener, among this device and its descendants. A lower rank is better. */
   places(): readonly Place[] {
     const children = [...this.#children.values()];
     const { depth } = this.#deps.way();
@@ -102,8 +102,7 @@ export class Children {
       this.#placeFor(1).place
     ];
     const own: Place[] = self === undefined || rank === undefined ? [] : [[self, rank]];
-    // Places are picked from the children round-robin, so that a lying child cannot displace the other children's
-    // places.
+    // The candidates that the children report are taken round-robin, so that a lying child cannot fill the whole list.
     const below = children.flatMap(({ places }) => places.map((place, turn) => ({ place, turn })));
     below.sort((a, b) => a.turn - b.turn || a.place[1] - b.place[1]);
     const places = [...own, ...below.map(({ place }) => place)].slice(0, BROADCAST_PLACES_MAX);
@@ -123,7 +122,7 @@ export class Children {
     this.#send(peer, { type: 'offer', id, place, depth, slots: this.slots, seq, time, loss });
   }
 
-  /** The caller must already have checked the joining device's ticket. */
+  /** In a closed broadcast, the caller must already have checked that the source has admitted the joining device. */
   onJoin(peer: LivePeer, join: Frame<'join'>): void {
     const { id, clock } = this.#deps;
     if (this.#children.has(peer)) return;
@@ -175,8 +174,8 @@ export class Children {
     const nowMs = this.#deps.clock.nowMs();
     const all = [...this.#children.values()];
     const heard = all.filter((child) => this.#silentMs(child) < CHILD_GONE_MS);
-    // A dismissed child needs another parent. If no child can become that parent, sound for all children is better than
-    // pictures for some.
+    // Dropping a child relieves the uplink, but that child then needs another parent. If none of its siblings can
+    // relay, all children are kept: sound for all is better than video for some.
     const mayShed =
       this.#deps.broadcast.audio === undefined ||
       heard.some(({ slots }) => slots > 0) ||

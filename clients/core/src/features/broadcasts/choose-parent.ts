@@ -1,5 +1,5 @@
-// [CAST-2] Decides which parent's offer a listener accepts. No descendant of the listener is ahead of it or nearer to
-// the source, so each reason to move also keeps the tree free of loops.
+// [CAST-2] Chooses a listener's parent in a broadcast's tree from the offers of other devices. A new parent must have
+// newer packets than the listener, or be no deeper in the tree. No descendant qualifies, so loops cannot form.
 
 import type { Frame } from './children.ts';
 import { BEHIND_MS, LOSS_PERCENT_MAX, THINNED_PERCENT_MAX } from './limits.ts';
@@ -8,7 +8,7 @@ export interface ParentOffer extends Omit<Frame<'offer'>, 'type' | 'id'> {
   readonly roundTripMs: number;
   /** A relayed connection runs through a member or a TURN server, and so uses that relay's bandwidth too. */
   readonly isRelayed: boolean;
-  /** The penalty reflects how many promises the offering device has recently broken. */
+  /** The penalty grows with the device's recent strikes, which it gets for failing as a parent. */
   readonly penalty: number;
 }
 
@@ -16,9 +16,9 @@ export interface ParentOffer extends Omit<Frame<'offer'>, 'type' | 'id'> {
 export interface Standing extends Pick<ParentOffer, 'seq' | 'time' | 'depth' | 'loss'> {
   /** The listener has no parent, or its parent has stopped sending. */
   readonly isCutOff: boolean;
-  /** This is the percentage of pictures that the listener misses, as far as another parent might fix that. */
+  /** The listener misses this percentage of the video. It is 0 if trying another parent is pointless for now. */
   readonly thinned: number;
-  /** The listener's own network path may be the reason why it misses pictures. */
+  /** The listener misses much more video than its parent does, so its own connection may be too slow. */
   readonly isWeak: boolean;
 }
 
@@ -37,7 +37,8 @@ export function chooseParent<T extends ParentOffer>(
   offers: readonly T[],
 ): { readonly offer: T; readonly reason: Reason } | undefined {
   const newestTime = Math.max(...offers.map(({ time }) => time));
-  // An offer can claim any time, so being behind always costs less than one strike.
+  // The cost of lagging is capped below that of one strike, so that a device cannot offset a strike by lying about the
+  // time of its newest packet.
   const costOf = (offer: ParentOffer) =>
     cost(offer) + Math.min(newestTime - offer.time, STRIKE_COST - 1);
   for (const offer of offers.toSorted((a, b) => costOf(a) - costOf(b))) {
@@ -48,8 +49,8 @@ export function chooseParent<T extends ParentOffer>(
 }
 
 /**
- * Returns whether the old parent is spared a strike: the listener only moves nearer to the source, a weak path explains
- * the problem, or the parent's own offer (`said`) admits the same loss or lag.
+ * Returns true if the old parent is not to blame for the move, and so gets no strike: the listener only moves nearer to
+ * the source, a slow connection explains the problem, or the parent's own offer (`said`) admits the loss or lag.
  */
 export function isExcused(reason: Reason, own: Standing, said: ParentOffer | undefined): boolean {
   if (reason === 'nearer' || reason === 'thinned') return true;
@@ -62,7 +63,7 @@ function reasonToTake(own: Standing, offer: ParentOffer): Reason | undefined {
   if (own.isCutOff) return offer.seq > own.seq ? 'cutOff' : undefined;
   if (offer.penalty > 0 || own.time - offer.time > BEHIND_MS / 2) return undefined;
   const hasMore = own.thinned > THINNED_PERCENT_MAX && offer.loss < own.thinned / 2;
-  // A listener below a weak device may replace that device, which moves weak devices to the leaves of the tree.
+  // A listener with a good connection may displace another child, so that slow devices end up as leaves of the tree.
   const mayTake = offer.place === 'free' || !own.isWeak;
   if (hasMore && mayTake && offer.depth <= own.depth) return 'thinned';
   if (offer.place !== 'free') return undefined;

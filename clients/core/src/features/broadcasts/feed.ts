@@ -1,4 +1,4 @@
-// Chooses which packets a child gets, and when. Sound goes first, and pictures use the remaining bandwidth.
+// Schedules the packets for one child in a broadcast's tree. Sound goes first, and video uses the remaining bandwidth.
 
 import type { InFlight } from './in-flight.ts';
 import { CACHE_BYTES_MAX, CACHE_PACKETS_MAX, CHILD_LAG_MS, LAGGING_KEPT_MS } from './limits.ts';
@@ -9,7 +9,7 @@ interface Waiting {
   readonly sinceMs: number;
 }
 
-/** [CAST-10] Sound overtakes pictures. */
+/** [CAST-10] Sound and video have separate queues, so that sound can overtake video. */
 export class Feed {
   readonly #inFlight: InFlight;
   readonly #pictureWaitMs: number;
@@ -56,8 +56,8 @@ export class Feed {
   }
 
   /**
-   * Pictures are skipped only in favour of a newer key frame, and a key frame that has begun is sent completely. So the
-   * video keeps moving however slow the path is and however rare key frames are.
+   * Drops overdue video, but only up to a newer key frame, and never in the middle of a key frame. So the video keeps
+   * moving, even on a very slow connection or with rare key frames.
    */
   #skipToKey(nowMs: number): void {
     if (!this.#isOverdue(nowMs) || this.#pictures[0]?.packet.isRestOfKey) return;

@@ -4,7 +4,7 @@
 
 import { CACHE_PACKETS_MAX, CONNECTION_QUEUE_MS, ROUND_TRIP_KEPT_MS } from './limits.ts';
 
-/** This allowance lets a picture start while sound is in flight whose acknowledgement is not due yet. */
+/** Sound is acknowledged only periodically. This allowance keeps unacknowledged sound from blocking all video. */
 const SPARE_BYTES = 4 * 1024;
 
 interface Timed {

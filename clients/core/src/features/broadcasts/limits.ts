@@ -2,7 +2,7 @@
 
 /** The source combines the chunks of this interval into one packet, because each packet costs a signature. */
 export const PACKET_PAUSE_MS = 40;
-/** A film's chunks are combined over this longer interval, because its listeners tolerate more delay. */
+/** A broadcast with `isFilm` uses this longer interval, because its listeners tolerate more delay. */
 export const FILM_PACKET_PAUSE_MS = 100;
 /** Picture packets are small, because sound cannot overtake a packet that is being sent. */
 export const PICTURE_PACKET_BYTES = 8 * 1024;
@@ -14,19 +14,19 @@ export const CHECK_MS = 200;
 export const SILENCE_MS = 500;
 /** After the first offer, a listener waits this long for further offers. */
 export const OFFER_WAIT_MS = 60;
-/** A new parent that sends nothing within this time and two round trips has broken its promise. */
+/** A listener gives up on a new parent that sends nothing within this time plus two round trips. */
 export const JOIN_WAIT_MS = 800;
 /** A listener that has a parent searches for a better parent this often. */
 export const PARENT_SEEK_PAUSE_MS = 5_000;
 /** A listener that has been cut off for longer than PARENT_SEEK_PAUSE_MS seeks a parent only this often. */
 export const SEEK_SLOW_MS = 1_000;
-/** A listener that lags this far behind a device with a free place makes that device its parent. */
+/** A listener moves to another parent that is this far ahead of it and has room for another child. */
 export const BEHIND_MS = 1_000;
 /** A listener that loses more than this share of the packets moves to a parent that loses fewer. */
 export const LOSS_PERCENT_MAX = 5;
 /** A listener that misses more than this share of the pictures searches for a parent that has more of them. */
 export const THINNED_PERCENT_MAX = 20;
-/** A listener whose own path may be why it misses pictures tries another parent at most once in this time. */
+/** If a listener's own connection seems too slow for the video, it tries another parent at most once in this time. */
 export const THINNED_MOVE_PAUSE_MS = 60_000;
 /** A listener that gets none of the source's pictures for this long counts them all as missed. */
 export const NO_PICTURE_MS = 3_000;
@@ -36,12 +36,12 @@ export const SOUND_PERCENT_MIN = 98;
 export const LOSS_WINDOW_MS = 5_000;
 /** A listener keeps this many connections to devices that could replace its parent. */
 export const STANDBYS = 2;
-/** A listener drops a standby device that has made no offer for this long. */
+/** A listener closes its connection to a spare parent that has made no offer for this long. */
 export const STANDBY_WAIT_MS = 12_000;
 
-/** A child that has sent no acknowledgement for this long plus a round trip loses its place if another device asks for one. */
+/** A child that has sent no acknowledgement for this long plus a round trip is replaced if another device joins. */
 export const CHILD_SILENCE_MS = 800;
-/** A child that has not acknowledged for this long loses its place, even if no other device asks for it. */
+/** A child that has sent no acknowledgement for this long is dropped, even if no other device wants to join. */
 export const CHILD_GONE_MS = 5_000;
 /** One device may become the child of the same parent at most this many times a minute. */
 export const JOINS_PER_MINUTE_MAX = 12;
@@ -65,10 +65,7 @@ export const UPLINK_WINDOW_MS = 2_000;
 /** A measured uplink limit applies for this long. Afterwards the device tries more children again. */
 export const UPLINK_KEPT_MS = 60_000;
 
-/**
- * A device caches the packets of this recent period, and all packets since the newest key frame, for children that
- * change their parent.
- */
+/** A device caches packets for this long, and always back to the newest key frame, so that a child can catch up. */
 export const CACHE_MS = 3_000;
 export const CACHE_BYTES_MAX = 3 * 1024 * 1024;
 export const CACHE_PACKETS_MAX = 1_000;
@@ -76,7 +73,7 @@ export const CACHE_PACKETS_MAX = 1_000;
 export const UNCHECKED_PACKETS_MAX = 2 * CACHE_PACKETS_MAX;
 
 export const STATUS_MS = 1_000;
-/** A source announces its free places and its number of listeners this often. */
+/** A source announces this often which devices have room for a child, and how many devices listen. */
 export const PLACES_PAUSE_MS = 2_000;
-/** A refusal is remembered for this long. Afterwards the source's `admit` is asked about the device again. */
+/** A closed broadcast remembers for this long that it has refused a device. Afterwards it calls `admit` again. */
 export const REFUSAL_KEPT_MS = 5_000;

@@ -51,7 +51,7 @@ export class Listener {
   };
   readonly #children: Children;
   readonly #parent: Parent;
-  /** The tickets of these peers are being verified. */
+  /** These peers want to join a closed broadcast as children, and their admission tickets are still being verified. */
   readonly #joining = new Set<LivePeer>();
   #ticket: Bytes | undefined;
   #played: Played = {};
@@ -147,7 +147,7 @@ export class Listener {
   #check(): void {
     const { clock, current } = this.#deps;
     this.#cancelCheck = clock.after(CHECK_MS, () => this.#check());
-    // Packets may still be on their way when the announcement ends.
+    // After the source has withdrawn its announcement, listening continues until the last packets have arrived.
     if (current() === undefined && this.#parent.isCutOff) {
       this.stop();
       return;
@@ -167,7 +167,7 @@ export class Listener {
     send(peer, { type: 'askTicket', id: this.#broadcast.id } satisfies BroadcastFrame);
   }
 
-  /** [CAST-8] */
+  /** [CAST-8] In a closed broadcast, a device needs a ticket, signed by the source, to become a child. */
   async #onJoin(peer: LivePeer, join: Frame<'join'>): Promise<void> {
     const { id, closed } = this.#broadcast;
     if (closed === 1) {
@@ -218,7 +218,7 @@ export class Listener {
       this.#deps.send(peer, { type: 'got', id, seq: packet.seq } satisfies BroadcastFrame);
     if (!isNew) return;
     this.#children.forward(packet);
-    // The timer also makes these two calls, but browsers throttle a hidden page's timers and not its data channels.
+    // The timer in `#check` acknowledges and reports too, but browsers throttle timers while a page is hidden.
     this.#ack();
     this.#reportStatus();
     const chunks = this.#joiners[packet.lane].add(packet.index, read.value.pieces);

@@ -28,8 +28,8 @@ export class PacketCache {
   }
 
   /**
-   * Returns the packets that a child lacks in each lane, with pictures starting at a key frame unless they continue
-   * without a gap. A new listener gets no old sound, which it would not play.
+   * Returns the cached packets that a joining child lacks. Video continues after the child's last packet if possible,
+   * and otherwise starts at the newest key frame. A new listener gets no old sound, which it would not play.
    */
   after(seq: number, picture: number): readonly SignedPacket[] {
     const since = (this.newest?.time ?? 0) - CACHE_MS;

@@ -21,7 +21,7 @@ export interface SignedPacket {
   readonly seq: number;
   readonly time: number;
   readonly lane: Lane;
-  /** The index numbers the packets of one lane, starting at 1. */
+  /** The index counts sound packets and picture packets separately, starting at 1. */
   readonly index: number;
   /** A listener can start decoding at a key packet. */
   readonly isKey: boolean;
@@ -77,8 +77,8 @@ export function cutChunks(chunks: readonly MediaChunk[]): readonly (readonly Pie
 }
 
 /**
- * [CAST-6] Reassembles chunks from the packets of one lane, given in order. After a gap, chunks that cannot be decoded
- * are dropped.
+ * [CAST-6] Reassembles chunks from either the sound packets or the picture packets, given in order. After a lost
+ * packet, the incomplete chunk is dropped, and so is all video up to the next key frame.
  */
 export class ChunkJoiner {
   #nextIndex = 0;

@@ -1,5 +1,5 @@
 // Finds a listener's parent, the device from which it gets a broadcast, and replaces the parent when it fails or a
-// better device has a place. The former parent keeps sending until the new parent's first packet arrives.
+// better device has room for a child. The former parent keeps sending until the new parent's first packet arrives.
 
 import { type Bytes, toHex } from '@rockpool/protocol';
 import type { BroadcastFrame, Place } from '@rockpool/protocol/live';
@@ -32,7 +32,7 @@ interface Joining {
   readonly peer: LivePeer;
   readonly after: number;
   readonly sinceMs: number;
-  /** If true, the former parent gets a strike once the new parent delivers. */
+  /** If true, the former parent is at fault, and its score is lowered once the new parent delivers a packet. */
   readonly blames: boolean;
 }
 
@@ -40,7 +40,7 @@ export class Parent {
   peer: LivePeer | undefined;
   readonly #deps: ParentDeps;
   readonly #standbys: Standbys;
-  /** The map has the offers from the latest round of seeking. */
+  /** These offers have answered this listener's latest `seek` frames. */
   readonly #offers = new Map<LivePeer, ParentOffer & { readonly peer: LivePeer }>();
   /** These devices have sent a packet that the source did not sign. */
   readonly #forgers = new Set<string>();
@@ -105,7 +105,7 @@ export class Parent {
     this.#cancelChoice ??= this.#deps.clock.after(OFFER_WAIT_MS, () => this.#choose());
   }
 
-  /** Called when a peer for which `sends` is true has sent a packet with a valid signature. */
+  /** Called when the current parent, or the one being joined, has sent a packet with a valid signature. */
   onPacket(peer: LivePeer, seq: number): void {
     const [former, joining] = [this.peer, this.#joining];
     if (peer !== joining?.peer || seq <= joining.after) return;
@@ -115,7 +115,7 @@ export class Parent {
     if (former !== undefined) this.#leave(former);
   }
 
-  /** [CAST-4] */
+  /** [CAST-4] A device that has sent a packet with an invalid signature is never a parent again in this broadcast. */
   onForged(peer: LivePeer): void {
     this.#forgers.add(peer.device);
     peer.score?.strike('forwarder');
@@ -144,8 +144,8 @@ export class Parent {
     this.#soughtMs = this.#deps.clock.nowMs();
     this.#soughtDepth = this.#deps.reception.depth;
     this.#isRoundOpen = true;
-    // A listener that is cut off keeps earlier offers, because the answers of distant devices arrive during the next
-    // round.
+    // A listener that gets no packets asks so often that distant devices answer only during the next round. So it keeps
+    // the earlier offers.
     if (!this.isCutOff) this.#offers.clear();
     else if (this.peer && this.#cutOffMs === this.#soughtMs) this.#offers.delete(this.peer);
     for (const peer of this.#deps.peers.values()) this.#ask(peer);
@@ -179,8 +179,8 @@ export class Parent {
     this.#cancelChoice = undefined;
     if (this.#joining !== undefined) return;
     const { seq, time, depth, lossPercent: loss, isWeak } = reception;
-    // A weak listener moves rarely, because its path is usually just as weak to any other parent, and a move briefly
-    // doubles the load on that path.
+    // A listener with a slow connection rarely changes its parent. Another parent is unlikely to help, and during the
+    // change both parents send, which doubles the load on the connection.
     const hasTried =
       isWeak && Math.abs(clock.nowMs() - this.#thinnedMoveMs) < THINNED_MOVE_PAUSE_MS;
     const thinned = hasTried ? 0 : reception.thinnedPercent;

@@ -6,7 +6,7 @@ import type { Lane, SignedPacket } from './packets.ts';
 export class Reception {
   seq = 0;
   time = 0;
-  /** Each value is the index of the newest packet in that lane. */
+  /** Holds the indexes of the newest sound packet and the newest picture packet. */
   readonly newest: Record<Lane, number> = { sound: 0, picture: 0 };
   arrivedMs = Number.NEGATIVE_INFINITY;
   /** The depth is the number of connections between the source and this device. */
@@ -19,21 +19,21 @@ export class Reception {
   #lagMs = 0;
   /** The smallest lag seen is the baseline. Any lag above it is time that a packet has spent in queues. */
   #leastLagMs = Number.POSITIVE_INFINITY;
-  /** Since this time, the sequence numbers of sound packets have shown that the source made pictures that have not arrived. */
+  /** Since this time, the source has sent video but none has arrived, as the sequence numbers of sound packets show. */
   #picturesMissingSinceMs: number | undefined;
-  /** The first element counts the previous window, and the second counts the current window. */
+  /** Holds the packet counts of the previous time window and of the current one. */
   #counts = [newCount(), newCount()] as const;
   #windowMs = Number.NEGATIVE_INFINITY;
 
   /**
-   * Returns the share of missing packets that an honest parent would not have skipped, unless the path is too slow even
-   * for sound.
+   * Returns the share of lost packets, not counting video that was skipped up to a key frame. With an honest parent,
+   * such loss occurs only if the connection is too slow even for sound.
    */
   get lossPercent(): number {
     return this.#percent('lost', 'received');
   }
 
-  /** Returns the share of picture packets that were skipped before a key frame, as happens on a weak path. */
+  /** Returns the share of picture packets that were skipped up to a key frame, as happens on a slow connection. */
   get thinnedPercent(): number {
     if (this.arrivedMs - (this.#picturesMissingSinceMs ?? this.arrivedMs) > NO_PICTURE_MS)
       return 100;
@@ -49,7 +49,7 @@ export class Reception {
     return Math.round(this.wayMs + (this.seq === 0 ? 0 : this.#lagMs - this.#leastLagMs));
   }
 
-  /** Returns false if the packet is not the newest of its lane. */
+  /** Returns false if this packet, or a later one of the same kind (sound or picture), has already arrived. */
   add({ seq, time, lane, index, isKey }: SignedPacket, nowMs: number): boolean {
     const before = this.newest[lane];
     if (index <= before) return false;

@@ -1,5 +1,5 @@
 // Makes this device the source of a broadcast: packs the chunks into signed packets, announces the broadcast, and
-// issues tickets.
+// issues the tickets that admit listeners to a closed broadcast.
 
 import { SerialQueue } from '@rockpool/async/serial-queue';
 import { type Bytes, encodeCbor, toHex } from '@rockpool/protocol';
@@ -50,7 +50,6 @@ export class BroadcastSource {
   /** The map's keys are device ids. Only members' devices can connect, so the pool's size bounds the map. */
   readonly #tickets = new Map<string, Ticket>();
   #chunks: MediaChunk[] = [];
-  /** Counts the packets sent so far in each lane. */
   readonly #counts = { sound: 0, picture: 0 };
   #soundMs = Number.NEGATIVE_INFINITY;
   readonly #sends = new SerialQueue();
@@ -136,7 +135,7 @@ export class BroadcastSource {
     this.#cancelSend = this.#deps.clock.after(delayMs, () => this.#send());
   }
 
-  /** [CAST-1] */
+  /** [CAST-1] Sends the waiting chunks. Without sound, empty sound packets show that the broadcast is still alive. */
   #send(): void {
     const time = Math.floor(this.#deps.clock.nowMs());
     const cut = (track: MediaChunk['track']) =>

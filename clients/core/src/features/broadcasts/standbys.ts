@@ -1,18 +1,18 @@
 // Keeps a few spare connections to possible parents, so that a listener can replace its parent without waiting for a
-// new connection. In a large pool no connected peer may be listening, so the candidates are devices that the source has
-// announced as having a free place.
+// new connection. In a large pool, possibly none of the connected peers is listening. So the candidates come from the
+// source's announcement, which lists devices that have room for a child.
 
 import { toHex } from '@rockpool/protocol';
 import type { Place } from '@rockpool/protocol/live';
 import type { TopicDeps } from '../../pool/live/topic.ts';
 import { SEEK_SLOW_MS, STANDBY_WAIT_MS, STANDBYS } from './limits.ts';
 
-/** A listener that is cut off tries at most this many devices at once. */
+/** A listener that gets no packets connects to at most this many possible parents at once. */
 const TRIED_MAX = 4;
 
 export class Standbys {
   readonly #deps: TopicDeps;
-  /** For each device, the map has the time at which the device was chosen or last offered a place. */
+  /** For each spare device, the map has the time at which it was chosen or last offered to become the parent. */
   readonly #chosen = new Map<string, number>();
   #addedMs = Number.NEGATIVE_INFINITY;
 

@@ -39,8 +39,8 @@ export class Uplink {
       this.isCongested = window !== undefined;
       if (window === undefined || !mayShed || children < 2 || window.ackedBytes === 0) return;
       const copies = Math.floor((USED_SHARE * window.ackedBytes) / Math.max(1, window.streamBytes));
-      // The limit is never below one child, because children that wait for a key frame leave the uplink idle for a
-      // while, which lowers the measurement.
+      // At least one child is kept, because the measurement can be too low: the uplink is idle while children wait for
+      // a key frame.
       this.#limit = { copies: Math.max(1, Math.min(copies, children - 1)), measuredMs: nowMs };
     }
   }

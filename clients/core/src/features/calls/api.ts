@@ -20,9 +20,9 @@ export interface Caller extends CallMedia {
 }
 
 export interface OtherCaller extends Caller {
-  /** This id names the connection to the other caller in signals. The id changes when a new connection is needed. */
+  /** This is the `connectionId` in signals to and from this caller. It changes when a new connection is needed. */
   readonly link: string;
-  /** If true, this device makes the offers on the connection, and the other caller requests them. */
+  /** If true, this device makes all SDP offers on the connection, and the other caller can only ask for one. */
   readonly isOffering: boolean;
   /**
    * The caller's engine has sent nothing for a few seconds, so the pool's `callers` omit the caller. The caller's sound
@@ -35,7 +35,7 @@ export interface CallSignal {
   readonly kind: 'request' | 'offer' | 'answer' | 'candidate';
   /** The round increases with each offer. */
   readonly round: number;
-  /** The text is a session description, or a candidate for the first media section, with which all other sections are bundled. */
+  /** The text is an SDP description or an ICE candidate. All media are bundled, so a candidate is for section 0. */
   readonly text: string;
 }
 
@@ -67,7 +67,7 @@ export interface Call {
   setMedia(media: CallMedia): void;
   /** A signal is lost while the two devices are not connected. */
   signal(connectionId: string, signal: CallSignal): void;
-  /** Resolves to undefined while no connection is allowed. */
+  /** Resolves to the ICE configuration for the call's connections, or to undefined while no connection is allowed. */
   paths(): Promise<IcePaths | undefined>;
   /**
    * Pass `isAway` if the person has not hung up, as when their page reloads. The partner of a private chat then waits

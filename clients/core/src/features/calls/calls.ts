@@ -43,7 +43,7 @@ interface Own {
   readonly events: CallEvents;
   cancelState?: () => void;
   cancelBeat?: () => void;
-  /** The timer that this function cancels runs only while this device is alone in the call. */
+  /** Cancels the timer that makes this device leave a call in which it is alone. */
   cancelAlone?: (() => void) | undefined;
   hasMet?: boolean;
   /** The flag is true if the call was answered before the two devices were connected. */
@@ -75,7 +75,7 @@ class PoolCall implements Topic {
   /** For each device, the map has the call session that the device last said it had left. */
   readonly #left = new Map<string, Bytes>();
   readonly #silences: Silences;
-  /** The other callers are sorted: current partners first, then the rest in order of joining, and silent devices last. */
+  /** Sorted: callers that this device is talking to, then the rest in order of joining, then any without heartbeat. */
   #others: readonly (readonly [device: string, AnnouncedCaller])[] = [];
   #own: Own | undefined;
   #view: readonly Caller[] = [];
@@ -94,7 +94,7 @@ class PoolCall implements Topic {
     return this.#view;
   }
 
-  /** [CALL-1] */
+  /** [CALL-1] Any member may join a call that is not full, but only those who may write in the pool can start one. */
   join(media: CallMedia, events: CallEvents): ActionResult<Call> {
     const { mayWrite, self, random, serverMs, paths, hidesAddress } = this.#deps;
     const present = this.#others.filter(([device]) => !this.#silences.has(device));
@@ -174,7 +174,7 @@ class PoolCall implements Topic {
     this.#notify(own, () => own.events.onSignal(connectionIdOf(own, peer.device, other), signal));
   }
 
-  /** [CALL-3] */
+  /** [CALL-3] Sends a signal to another caller. If this device hides its address, only relay candidates are sent. */
   #signal(own: Own, connectionId: string, { kind, round, text }: CallSignal): void {
     const [device = '', other] =
       this.#partners().find((it) => connectionIdOf(own, ...it) === connectionId) ?? [];
@@ -191,14 +191,17 @@ class PoolCall implements Topic {
     return this.#own === undefined ? [] : this.#others.slice(0, CALL_DEVICES_MAX - 1);
   }
 
-  /** Returns the partners that keep the call going. A silent partner counts, because its sound may still arrive. */
+  /**
+   * Returns the callers that keep this device from being alone. In a private chat, the person's own devices do not
+   * count. A caller whose heartbeat has stopped does count, because its sound may still arrive.
+   */
   #activePartners(): readonly (readonly [device: string, AnnouncedCaller])[] {
     const { isChat, self } = this.#deps;
     const isOwn = (device: string) => this.#userOf(device) === this.#userOf(self);
     return this.#partners().filter(([device]) => !(isChat() && isOwn(device)));
   }
 
-  /** [CALL-5] */
+  /** [CALL-5] Leaves the call once this device has been alone in it for too long. */
   #watchAlone(own: Own): void {
     const { clock, isChat } = this.#deps;
     if (this.#activePartners().length > 0) {
@@ -214,7 +217,7 @@ class PoolCall implements Topic {
     );
   }
 
-  /** [CALL-4] */
+  /** [CALL-4] Announces a rising heartbeat counter, so that the other callers know that this device is still there. */
   #beat(own: Own, beat: number): void {
     own.cancelBeat = this.#deps.clock.after(CALL_BEAT_MS, () => this.#beat(own, beat + 1));
     this.#announce(own, { beat });
@@ -260,7 +263,8 @@ class PoolCall implements Topic {
     this.#silences.follow(all);
     if (own !== undefined) all.push([self, own.announced]);
     all.sort(([a, first], [b, second]) => first.since - second.since || (a < b ? -1 : 1));
-    // Current partners stay first. A device chooses its own `since`, and must not be able to displace a partner with it.
+    // Callers that this device is already talking to stay first. Otherwise a newcomer could push one of them out of the
+    // call by claiming an early time of joining.
     const partners = new Set(this.#partners().map(([device]) => device));
     const rank = (device: string) =>
       this.#silences.has(device) ? 2 : Number(!partners.has(device));

@@ -3,8 +3,8 @@
 /** A call's state is reported this often, so that a user interface notices when the engine is gone. */
 export const CALL_STATE_MS = 1_000;
 /**
- * A device that finds the call overfull within this time after joining leaves again. After this time, a newcomer cannot
- * push the device out.
+ * Devices that join at the same moment can exceed the call's limit. The last of them leave again, but only within this
+ * time after joining, so that a newcomer cannot push out an established caller.
  */
 export const CALL_RACE_MS = 10_000;
 /** One device may send at most this many call signals a minute. */

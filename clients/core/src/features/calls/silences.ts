@@ -1,6 +1,5 @@
-// [CALL-4] Detects callers whose heartbeat has stopped, as when a tab is killed or a network fails. Shorter-lived
-// announcements would not work: when an announcement expires, devices close a connection over which people may still be
-// talking.
+// [CALL-4] Detects callers whose heartbeat has stopped, as when a tab is killed or a network fails. Letting a caller's
+// announcement expire sooner is no alternative: the others would then close a connection that may still carry sound.
 
 import { equalBytes } from '@rockpool/protocol';
 import type { AnnouncedCaller } from '@rockpool/protocol/live';

@@ -1,4 +1,4 @@
-// [CHAT-13] [CHAT-16] Lets an owner add people to a pool who are known from another pool or a private chat.
+// [CHAT-13] [CHAT-16] Lets a pool's owner add people whom the owner knows from another pool or a private chat.
 
 import { equalBytes, findMember } from '@rockpool/protocol';
 import { INVITE_USES_MAX } from '@rockpool/protocol/limits';
@@ -31,7 +31,10 @@ export async function addMember(
   });
 }
 
-/** [CHAT-16] Many people share one invite link, so that the chain grows by only one entry and they all find the same welcome. */
+/**
+ * [CHAT-16] Asks people from the pool `formerId` to join `openPool`. Many of them share one invite, because each invite
+ * adds an entry to the chain and needs its own upload of the pool's welcome.
+ */
 export function askToJoin(
   engine: FeatureContext,
   list: ChatList,
@@ -80,8 +83,8 @@ export async function acceptRequest(
 }
 
 /**
- * Returns whether this person joined the pool with this invite. The whisper alone proves nothing, because anybody can
- * send its text about a pool that the person is already in.
+ * Returns whether this person joined the pool with this invite, according to the pool's chain. The whisper alone proves
+ * nothing: anybody can whisper "I have added you" about a pool that the person is already in.
  */
 export function hasAdded(
   engine: FeatureContext,

@@ -15,7 +15,7 @@ export interface ChatView {
    * - `ended`: the partner is not in this pool, and no shared pool exists through which they could be invited.
    */
   readonly state: 'starting' | 'open' | 'ended';
-  /** Lists the other pools of the same two people. Those pools are hidden, and this chat shows their messages. */
+  /** If both people started a chat, it has several pools. These are hidden, and this one shows their messages. */
   readonly replaces: readonly Id[];
   /** The partner wrote the first message, which has not arrived yet. */
   readonly awaitsFirst?: true;
@@ -42,11 +42,11 @@ declare module '../../view/pool.ts' {
      * is listed in `members` even while the chat is starting.
      */
     readonly chat?: ChatView;
-    /** The pool was this person's private chat until a release up to 0.3.0 admitted the third person given here. */
+    /** The pool was a private chat until this third person joined it, which releases up to 0.3.0 allowed. */
     readonly wasChatUntil?: PersonView;
     /** This member added the person to the pool without an invite link. */
     readonly addedBy?: PersonView;
-    /** The person was added at this time. Their devices join later if they were all offline. */
+    /** `addedBy` added the person at this time. The person actually joins later if all their devices were offline. */
     readonly addedMs?: number;
     /**
      * The requests' `messages` are included in this pool's `entries` and `unread`, so that they can be read before the
@@ -68,8 +68,8 @@ declare module '../../view/entries.ts' {
      */
     readonly addsTo?: { readonly poolId: Id; readonly name: string; readonly isRequest?: true };
     /**
-     * The whisper is shown in a private chat, where it need not look different from other messages. It still accepts no
-     * relations.
+     * The whisper is shown in a private chat, where it need not look different from other messages. Like any whisper,
+     * it cannot have relations such as reactions or edits.
      */
     readonly isInChat?: true;
   }

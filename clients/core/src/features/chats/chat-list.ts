@@ -18,12 +18,12 @@ export interface Chat<Pool = ChatPool> {
   readonly state: ChatView['state'];
   /** The main pool is shown in the list of pools, and new messages are written to it. */
   readonly main: Pool;
-  /** These are further pools of the same two people, including pools that this person has left. */
+  /** A chat has several pools if both people started it. These are the others, including any this person has left. */
   readonly others: readonly Pool[];
   readonly threads: readonly Thread[];
   /** Lists the invites from both people, oldest first. */
   readonly invites: readonly Invite[];
-  /** Whispers reach the partner in this shared pool. */
+  /** Both people are members of this ordinary pool, so invites can be whispered to the partner there. */
   readonly through: Pool | undefined;
 }
 
@@ -59,7 +59,7 @@ export class ChatList {
     return [...this.#engine.pools.values()].flatMap((pool) => this.#plugins.get(pool) ?? []);
   }
 
-  /** Returns the threads of all pools, including pools that the person has left and threads that have no chat yet. */
+  /** Returns the chat whispers of all pools, by partner. Includes pools that were left, and chats not yet accepted. */
   threads(): readonly Thread[] {
     const all = this.#all();
     const partners = new Set(all.flatMap((it) => (it.openPool.isMember && it.partner) || []));
@@ -84,7 +84,7 @@ export class ChatList {
   }
 
   /**
-   * Returns true for a chat's pool that has no partner, which nobody needs. Such a pool remains if the page closes
+   * Returns true for an empty chat pool that names no partner. Such a useless pool is left over if the page closes
    * between creating the pool and naming the partner.
    */
   isUnfinished({ id, members, entries }: PoolView): boolean {
@@ -104,13 +104,13 @@ export class ChatList {
     await Promise.all(possible.map(({ id }) => sleep.wake(id)));
   }
 
-  /** Returns the pool or chat in which a whisper best reaches `userId`. */
+  /** Returns a pool or chat in which this person can whisper to `userId`, preferring one whose mailbox is on. */
   reaching(userId: Id, among = this.#all()): ChatPool | undefined {
     const pools = among.filter((it) => it.reaches(userId));
     return pools.find(({ openPool }) => openPool.view().mailbox?.isOn) ?? pools[0];
   }
 
-  /** Any pool can answer, because blocking a person applies to all pools. */
+  /** A block applies to all pools, so it is enough to look at any one of them. */
   isBlocked(userId: Id): boolean {
     const [any] = this.#engine.pools.values();
     return any?.values.ignored().get(userId) === 'blocked';

@@ -21,8 +21,8 @@ export interface ChatMemo {
   /** The flag is true if this person uses a name other than their usual one in this pool. */
   readonly hasAlias: boolean;
   /**
-   * This is the time at which this person's membership ended or, while they are a member, the partner's. It is 0 if
-   * that membership never ended.
+   * If this person is out of the pool, this is when their membership ended. Otherwise it is when the partner's
+   * membership last ended, or 0 if it never did.
    */
   readonly leftMs: number;
   /**

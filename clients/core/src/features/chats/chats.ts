@@ -117,8 +117,8 @@ function poolPlugin(
   return {
     aggregator: plugin.aggregator,
     summary: (view) => plugin.summary(view),
-    // A replaced pool stays open while it is needed: the open chat shows all of its entries, and the chat's row in the
-    // list counts its unread entries.
+    // A chat's secondary pool must not sleep while the main pool is open, which shows all of its entries, or while it
+    // has several unread entries, which the chat's row in the list counts.
     hasWork: () => {
       const chat = openPool.isMember ? list.of(openPool.id) : undefined;
       return (
@@ -145,8 +145,8 @@ function poolPlugin(
       const mayInvite = isRecent && chat?.through !== undefined && !list.isBlocked(chat.partner);
       return mayInvite && !isInvited(engine, chat, plugin);
     },
-    // An unused pool that the chat has replaced is not erased after leaving: it has no messages, and its id must still
-    // lead to the chat.
+    // If a chat's secondary pool was never used, it is not erased after leaving. It has no messages to erase, and its
+    // id must still lead to the chat.
     outlastsLeaving: () =>
       !plugin.wasJoined && !plugin.waiting && !!list.of(openPool.id)?.others.includes(plugin),
     whispersInUse: () => list.chats().flatMap((chat) => uncopiedIn(engine, chat, openPool.id)),

@@ -1,5 +1,5 @@
-// Completes chats in the background: accepts invites, sends missing invites, and keeps the several pools of one chat
-// consistent.
+// Does the background work of private chats: accepts invites, sends missing invites, and keeps the settings consistent
+// if a chat has more than one pool.
 
 import type { SerialQueue } from '@rockpool/async/serial-queue';
 import { PERSONAL_INVITE_LIFE_MAX_MS } from '@rockpool/protocol/limits';
@@ -48,7 +48,7 @@ export class FollowUp {
   readonly #joiner: Joiner;
   readonly #several: SeveralPools;
   readonly #check: Soon;
-  /** Nothing is tried for the pools and people in this set until their pause ends. */
+  /** These people and pools are skipped for a while: people after a failed attempt, pools after a new invite. */
   readonly #paused = new Set<Id>();
 
   constructor(engine: FeatureContext, scope: Scope, list: ChatList, queue: SerialQueue) {
@@ -147,7 +147,7 @@ export class FollowUp {
     return step && (() => this.#joiner.follow(step));
   }
 
-  /** [CHAT-8] */
+  /** [CHAT-8] Returns whether a message waits in the pool for a partner whom this device should invite (again). */
   #lacksInvite(chat: Chat, pool: ChatPool): boolean {
     const { waiting, openPool } = pool;
     const nowMs = this.#engine.session.nowMs();
@@ -156,9 +156,9 @@ export class FollowUp {
     if (!chat.through || this.#paused.has(openPool.id) || this.#list.isBlocked(chat.partner))
       return false;
     if (!pool.hasOpenInvite) return true;
-    // The invite's whisper was never written, or has expired in its pool. Another device may just not have received the
-    // whisper yet, so at first only the device that wrote the message sends a new one. Later any device may, because
-    // the first device may be lost or have new keys after a sign-in.
+    // The chain has an open invite, but its whisper may never have been written, or may have expired. The person's
+    // other devices cannot tell that from a whisper still on its way, so at first only the message's device sends a new
+    // one. Later any device may, because that device may be lost or have new keys after a sign-in.
     const isInCharge = waiting.isFromHere || nowMs > waiting.timeMs + CHAT_INVITE_WAIT_MS;
     const partner = chat.through.openPool.view().members.find((it) => it.userId === chat.partner);
     return isInCharge && !!partner?.devices.length && !isInvited(this.#engine, chat, pool);

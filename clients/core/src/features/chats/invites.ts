@@ -7,13 +7,13 @@ import type { Id } from '../../view/entries.ts';
 
 /** These texts mark the invites in signed whispers. They are part of the protocol, and never translated. */
 const WORDS = {
-  /** [CHAT-8] */
+  /** [CHAT-8] Invites to a private chat, which the recipient's device joins automatically. */
   chat: 'I would like to chat with you privately: my message waits at ',
-  /** [CHAT-2] */
+  /** [CHAT-2] Invites to a private chat if the recipient has a device that does not join chats automatically. */
   released: 'I would like to chat with you privately: ',
-  /** [CHAT-13] */
+  /** [CHAT-13] Adds the recipient to a pool, which their device joins automatically. */
   pool: 'I have added you to a pool: ',
-  /** [CHAT-16] */
+  /** [CHAT-16] Asks the recipient to join a pool. They must accept it themselves. */
   request: 'I have started a new pool with the same people, which you can join for a year: ',
   /** Releases up to 0.5.0 wrote requests with this text, and their invites lasted a week. */
   weekRequest: 'I have started a new pool with the same people: ',

@@ -13,7 +13,7 @@ import { followInvite } from './membership.ts';
 export class Joiner {
   readonly #engine: FeatureContext;
   readonly #list: ChatList;
-  /** The set has the ids of the whispers whose invites this device has used, or the servers have refused for good. */
+  /** Has the whisper ids of invites that need no retry: this device has used them, or the servers have refused them. */
   readonly #tried = new Set<Id>();
 
   constructor(engine: FeatureContext, list: ChatList) {
@@ -39,8 +39,8 @@ export class Joiner {
       return 1 + chat.others.filter(({ openPool }) => openPool.isMember).length < CHAT_POOLS_MAX;
     if (this.#engine.platform.joinsOnRequest) return false;
     const shared = this.#list.pool(sharedId);
-    // With an alias in the shared pool, joining would reveal the person's usual name to somebody who may know only the
-    // alias.
+    // If the person uses an alias in the shared pool, the inviter may know only that, and joining would reveal their
+    // usual name.
     if (!shared?.openPool.isMember || !shared.has(other) || shared.hasAlias) return false;
     const { firstSync, restore } = this.#engine.view().me ?? {};
     const mayLackBlocks =

@@ -4,14 +4,14 @@
 export const CHAT_CHECK_DELAY_MS = 500;
 /** If the servers have refused a join or an invite, the device waits at least this long before it tries again. */
 export const CHAT_RETRY_MS = 60_000;
-/** If a message still has no invite after this time, any of its author's devices sends the invite. */
+/** The device that wrote a chat's message invites the partner. After this time, the author's other devices may too. */
 export const CHAT_INVITE_WAIT_MS = 7 * 24 * 3_600_000;
 /** A running device sends a missing invite to the same chat at most this often. */
 export const CHAT_INVITE_PAUSE_MS = 3_600_000;
 /** Once a chat has this many pools, a device joins no further pool of that chat automatically. */
 export const CHAT_POOLS_MAX = 4;
 /**
- * Invites that are accepted automatically can fill only this share of a person's pool limit. Further chats are shown as
- * requests.
+ * A device accepts invites automatically only until the person has this share of the maximum number of pools. After
+ * that, the person must accept each invite.
  */
 export const UNASKED_POOLS_PERCENT = 75;

@@ -151,8 +151,8 @@ function isOwnInvite(
 }
 
 /**
- * [CHAT-14] Returns the id of an invite sent by this person if the invite is still open and its recipient's chain has
- * had a revocation since the whisper.
+ * [CHAT-14] Returns the id of this person's open invite if it must be replaced. That is so if a device or key of the
+ * recipient has been revoked since the invite was whispered.
  */
 export function exposedInviteId(
   { chains, pools, session }: FeatureContext,
@@ -184,8 +184,8 @@ export function exposedInviteId(
 }
 
 /**
- * [CHAT-14] The new invite is sent before the old one is withdrawn, because only the old, open invite tells the next
- * start that work remains.
+ * [CHAT-14] Sends the new invite before withdrawing the old one. If the device stops in between, it finds the old
+ * invite still open after a restart, and finishes the work.
  */
 export function replaceInvite(
   engine: FeatureContext,
@@ -207,8 +207,8 @@ export function replaceInvite(
 }
 
 /**
- * [CHAT-12] Returns the empty pools that a chat has replaced. Only pools created on this device count, because another
- * device may just lack their messages.
+ * [CHAT-12] Returns the chat's secondary pools in which nothing was written. Only pools created on this device count,
+ * because any other pool may look empty just because its messages have not arrived yet.
  */
 export function unusedOf<Pool extends ChatPool>({ main, others, invites }: Chat<Pool>) {
   const isWritten = ({ openPool }: ChatPool) =>

@@ -44,9 +44,9 @@ export class PoolChats implements ChatPool {
   readonly #mailbox: NewestRecords<string>;
   readonly #keptDays: NewestRecords<string>;
   readonly #copies: NewestRecords<Copy>;
-  /** Only pools with an invite or a whispered reply are searched for threads. */
+  /** Only a pool with an invite or a reply can have whispers that belong to a chat, so other pools are not searched. */
   #mayHaveThreads = false;
-  /** Chats show these whispers from the pool's summary until the pool has read its whispers again. */
+  /** These whispers come from the summary stored while the pool slept. They are used until the pool is fully read. */
   #remembered: readonly Message[] | undefined;
 
   constructor(openPool: OpenPool, memo: ChatMemo | undefined) {

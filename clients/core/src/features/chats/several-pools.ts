@@ -1,5 +1,5 @@
-// [CHAT-12] Keeps the several pools of one chat consistent. The person's settings for a replaced pool carry over to the
-// chat, and the chat's time limits apply to the replaced pool.
+// [CHAT-12] If both people start a chat, it has several pools, and the main one replaces the others. Copies the
+// person's settings from the replaced pools to the main pool, and applies its message retention time to them.
 
 import type { FeatureContext } from '../../engine/context.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
@@ -41,8 +41,8 @@ export class SeveralPools {
 }
 
 /**
- * Copies the replaced pool's time limit to the chat, but only if nobody has chosen a limit for the chat and nothing in
- * the chat is old enough to be erased.
+ * Copies the replaced pool's retention time to the main pool, but only if nobody has chosen one there and no message
+ * there would be erased at once.
  */
 async function takeOverTimeLimit(
   from: OpenPool,
@@ -55,13 +55,13 @@ async function takeOverTimeLimit(
     await shortenTo(openPool, keptDays);
 }
 
-/** The time limit is only ever shortened, so that two devices that know different limits do not keep correcting each other. */
+/** Never lengthens the retention time, so that two devices with different values cannot keep undoing each other. */
 async function shortenTo(openPool: OpenPool, days: number): Promise<void> {
   if (days > 0 && days < (openPool.rules.current.keptDays || Infinity) && !openPool.isSendingPaused)
     await openPool.writeSecond('setting', { v: 1, key: 'keptDays', value: `${days}` });
 }
 
-/** A second call changes nothing, so it does not undo what the person has chosen since the first call. */
+/** Copies the person's settings to the main pool. Calling it again does not undo changes that they have made since. */
 async function takeOverSettings({ swarm }: FeatureContext, from: OpenPool, to: OpenPool) {
   const { shared } = from.values;
   for (const section of SECTIONS) {

@@ -40,15 +40,15 @@ export interface Facts {
 }
 
 type Source = Pick<PoolView, 'unreadRuns' | 'mailbox' | 'unpushed'>;
-/** Pairs each other pool with the messages that it stores and that a chat shows. */
+/** Lists the messages of a chat that are stored outside its main pool, grouped by the pool that stores them. */
 type ForeignEntries = readonly (readonly [source: Source, entries: readonly Entry[]])[];
 
 export class ShownChats {
   /** The previous views are kept by pool id, so that unchanged parts keep their identity. */
   #last = new Map<Id, PoolView>();
   /**
-   * Caches each built chat with its other inputs, keyed by the view of the chat's pool. A person may have hundreds of
-   * chats, of which few change at a time.
+   * Caches each chat's finished view, keyed by the view of its pool. `from` has the other inputs that it was built
+   * from. A person may have hundreds of chats, of which few change at a time.
    */
   readonly #built = new WeakMap<PoolView, { from: readonly unknown[]; view: PoolView }>();
   readonly #whispers = new ShownWhispers();
@@ -87,8 +87,8 @@ export class ShownChats {
   }
 
   /**
-   * Hides a pool's invites, and the whispers that a chat shows. A chat request that comes with whispers stays visible
-   * beside them.
+   * Removes from a pool's view the invites, and the whispers that are shown in a private chat instead. If a chat is not
+   * yet accepted and its messages arrive as whispers, they and their invite stay visible in the pool.
    */
   #sharedPool(pool: PoolView, facts: Facts): PoolView {
     const { chats, threads, isRequest, wasWhisper } = facts;
@@ -256,8 +256,8 @@ function withPartner(members: readonly MemberView[], partner: MemberView): reado
 }
 
 /**
- * Returns the time at which the loaded part of a long history begins. Older entries from other pools are omitted,
- * because a gap would follow them.
+ * Returns the time at which the loaded part of a long history begins. The chat leaves out older entries from its other
+ * pools, because the messages between those and the loaded part would be missing.
  */
 function loadedFromMs({ hasOlder, entries }: PoolView): number {
   return hasOlder ? (entries[0]?.timeMs ?? 0) : 0;

@@ -1,6 +1,6 @@
-// Measures the network and every connection for the connection check. Connections are measured before and
-// after the network test, to compute their current throughput. Loss is measured first, because its probes
-// would count as traffic.
+// Measures the network and every connection for the connection check. Each connection's counters are read before and
+// after the network test, and the difference gives its throughput. Packet loss is probed before that, so that the
+// probes do not count as throughput.
 
 import { succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
@@ -71,7 +71,7 @@ function optional<Name extends string, Value>(name: Name, measured: Value | unde
 
 type OnlinePeer = Omit<MeasuredPeer, 'elapsedMs' | 'before' | 'after' | 'lost'>;
 
-/** A peer has a path in each shared pool. The path with the lowest rank is shown, because it says most about the connection. */
+/** Each shared pool reports how a peer is reached. The lowest rank is the most informative, and is shown. */
 const PATH_RANKS: Readonly<Record<OnlinePeer['path'], number>> = {
   direct: 0,
   relayed: 1,

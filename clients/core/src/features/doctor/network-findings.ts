@@ -16,7 +16,7 @@ export interface Finding extends Worded<'title' | 'words' | 'help'> {
   readonly tone: Tone;
   readonly title: string;
   readonly words: string;
-  /** The help says what the person can do about the finding. */
+  /** Says what the person can do about the finding. */
   readonly help?: string;
 }
 
@@ -45,7 +45,7 @@ export function routerKind(measured: NetworkMeasurement): RouterKind {
   return filtering === 'samePort' ? 'letsKnownPorts' : 'steady';
 }
 
-/** A verdict has the content of a finding before `worded` turns its texts into fields. */
+/** Holds a finding's content as translatable texts. `finding` converts it into a `Finding`. */
 export interface Verdict {
   readonly tone: Tone;
   readonly title: Text;

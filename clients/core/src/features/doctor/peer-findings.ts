@@ -104,7 +104,8 @@ function directWay({ own, other, ipv6, isOtherPrivate }: PathMeasurement): Text 
   if (ipv6 === true) return say('peer.directIpv6');
   if (own === undefined || other === undefined) return say('peer.direct');
   if (own === 'host' && other === 'host') return say('peer.directLocal');
-  // A device on the local network is also `prflx` if its first packet arrives before its candidate.
+  // A candidate type other than `host` does not prove that the internet is used: a device on the local network appears
+  // as peer-reflexive (`prflx`) if its first packet arrives before its candidate.
   return isOtherPrivate === true ? say('peer.direct') : say('peer.directInternet');
 }
 

@@ -1,5 +1,5 @@
-// Declares calendar events and series, whose dates the members answer with yes, maybe or no. Everybody sees the
-// answers.
+// Declares calendar events, single or recurring. Each event is sent as a poll. For each of its dates, members answer
+// yes, maybe or no, and everybody sees the answers.
 
 import { map, oneOf, type Schema, uint } from '@rockpool/protocol';
 import { failuresOf } from '../../base/result.ts';
@@ -32,21 +32,21 @@ export interface EventPlan extends Times {
   readonly until?: string;
 }
 
-/** A change without any field resets the date to the plan. */
+/** Moves or cancels one date of a series. An empty change restores the date as the series plans it. */
 export interface DateChange extends Partial<Times> {
   readonly isCancelled?: boolean;
 }
 
 export interface Schedule {
   readonly plan: EventPlan;
-  /** This is the day in the poll's question, which no edit changes. */
+  /** The event was first planned for this day. It is part of the poll's question, and no edit changes it. */
   readonly firstDay: string;
   /**
-   * In an edited series, this is the `date` of the occurrence at which the plan starts. If it is omitted, the
-   * occurrence in the same week or month is used.
+   * After an edit of a series, says which original occurrence (`EventDate.date`) the new `plan.start` stands for. The
+   * default is the occurrence in the same week or month.
    */
   readonly startDate?: string;
-  /** The keys are the `date` fields of the changed dates. */
+  /** Has the moved and cancelled dates, keyed by `EventDate.date`. */
   readonly changes: Readonly<Record<string, DateChange>>;
 }
 
@@ -74,9 +74,9 @@ export interface PlannedEvent extends Schedule {
   readonly hiddenFrom: number;
   /** The field is true if the event is not cancelled and this person planned it or is an owner. */
   readonly mayChange: boolean;
-  /** The sequence is the number of seconds from the event's creation to its last change. */
+  /** Counts the seconds from the event's creation to its last change. It serves as iCalendar's SEQUENCE. */
   readonly sequence: number;
-  /** The revision changes with every answer to a listed date, so that a list knows when to reload. */
+  /** Changes whenever somebody answers for a date that `listEvents` has returned, so that a client can list again. */
   readonly revision: string;
 }
 
@@ -178,7 +178,7 @@ export const events = {
   actions: {
     /** Resolves with the id of the new entry. */
     planEvent: forPrograms([plan], inPool<(poolId: Id, plan: EventPlan) => Planned>()),
-    /** Works like `planEvent`, for a client that repeats a call whose event may not have been sent. */
+    /** Works like `planEvent`, but takes options, such as the `sendId` that makes it safe to retry the call. */
     sendEvent: inPool<(poolId: Id, plan: EventPlan, options?: EventOptions) => Planned>(),
     /**
      * Replaces all fields of the plan, but `repeat` must stay the same. This action, `changeEventDate` and

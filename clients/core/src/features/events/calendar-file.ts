@@ -52,7 +52,7 @@ export function calendarFile(event: Event, uid: string, nowMs: number): string {
 
 const digits = (clock: string) => clock.replace(/[-:]/g, '');
 const utc = (timeMs: number) => `${digits(new Date(timeMs).toISOString().slice(0, 19))}Z`;
-/** The colon of an offset is removed, because it would end the TZID parameter. */
+/** A zone may be an offset such as `+03:00`. Its colon is removed, because it would end the TZID parameter. */
 const zoneId = (zone: string) => zone.replace(':', '');
 
 /** Only a series is written with its zone, so that it keeps its local hour when the clocks change. */

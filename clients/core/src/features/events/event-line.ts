@@ -1,5 +1,5 @@
-// [CON-17] Formats and parses an event as one line of text, which serves as the question of its poll, as a forwarded
-// copy, or as a reply about the event. The functions are pure.
+// [CON-17] Formats and parses an event as one line of text. The line is the question of the event's poll, and also the
+// text of a forwarded copy or of a reminder or change notice. The functions are pure.
 
 import { isClock, isDay, isZone, timeMsOf } from './zones.ts';
 

@@ -118,8 +118,8 @@ async function planEvent(pool: Pool, typed: EventPlan, { copyOf, ...options }: E
       question: textOfLine({ ...plan.value, place, kind: 'planned' }),
       options: OPTIONS,
     });
-  // A place that does not fit into the question is stored only in the `event` relation, because a truncated URL is
-  // worse than none.
+  // If the event's location is too long for the poll's question, it is left out instead of cut, because it may be a
+  // URL. The `event` relation still has it.
   const text = textWith(plan.value.place) ?? textWith(undefined);
   if (text === undefined) return failed('EVENT_INVALID');
   const first = copyOf === undefined ? undefined : await find(pool, copyOf);
@@ -160,8 +160,8 @@ async function whoAnswered({ events, entry, of }: Found, slots: readonly Slot[])
 }
 
 /**
- * Stores a change in the same batch as the reply that announces it, so that a page that stops cannot store one without
- * the other.
+ * Stores a change of the event together with the reply that announces it. One batch holds both, so that closing the
+ * page cannot leave one without the other.
  */
 async function announce(
   found: Found,
@@ -242,7 +242,7 @@ async function cancel(found: Found): Acted {
   const line = { ...plan, start: next.start, kind } as const;
   const said = await announce(found, line, comingSlots(found), relation('pollEnd', { v: 1, of }));
   if (!said.ok && said.error.code === 'POOL_SILENCED') return said;
-  // In a pool where only owners may write, an author can still cancel their event, without the reply.
+  // If only owners may write, the notice is refused, but the author can still cancel their event without one.
   if (!said.ok) await openPool.writeSecond('pollEnd', { v: 1, of });
   return succeeded();
 }
@@ -257,7 +257,8 @@ async function remind({ openPool, events, entry, of }: Found): Acted {
   );
   const period = Math.floor(events.nowMs / REMINDER_PAUSE_MS);
   const idIn = (number: number) => `remind-${toHex(of)}-${next.date}-${number}`;
-  // The previous period is checked too, because two taps may fall on either side of a period's end.
+  // The `sendId` prevents a second reminder in the same period. The previous period is checked too, because two quick
+  // taps may fall into different periods.
   const wasSent = (await openPool.sent.find(idIn(period - 1))) !== undefined;
   if (mentions.length === 0 || wasSent) return succeeded();
   const options = { replyTo: entry.id, mentions, sendId: idIn(period), whisperTo: undefined };

@@ -72,7 +72,8 @@ export async function attendanceOf(
       (!event.isCancelled || timeMsOf(start, zone) < endMs),
   );
   const byDate = await events.answers(entry, of, held);
-  // Days before the series' present start are listed only if they have answers, because they may never have been dates.
+  // If an edit has moved the series' start, the dates before it may never have taken place. They are listed only if
+  // somebody has answered for them.
   const slots = held.filter((it) => !earlier.includes(it) || byDate.get(it.date)?.size);
   const columns = slots.map(({ date }) => byDate.get(date));
   const users = new Set([

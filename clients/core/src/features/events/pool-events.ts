@@ -30,7 +30,7 @@ import {
 } from './schedule.ts';
 import { clockMs, DAY_MS, dayOf, isClock, timeMsOf } from './zones.ts';
 
-/** Only the emoji identify the options, so the words after them may be in any language. */
+/** An event's poll has these options. They are recognised by their emoji, so the words may be in any language. */
 export const OPTIONS = ['✅ Yes', '❔ Maybe', '❌ No'] as const;
 
 export type EventEntry = TextEntry & { readonly event: PlannedEvent; readonly poll: Poll };
@@ -47,7 +47,7 @@ export class PoolEvents {
   );
   /** The map has the months whose answers are in memory or being read. Each key is the event's id in hex and the month. */
   readonly #months = new Map<string, Promise<void>>();
-  /** The dates are cached, because each answer aggregates its event again, and computing a long series takes a millisecond. */
+  /** Caches each series' dates. Every answer rebuilds its event, and computing a long series takes a millisecond. */
   readonly #slots = new Map<Id, { readonly basis: string; readonly slots: readonly Slot[] }>();
   #storedPolls: Promise<void> | undefined;
   #cancelCheck: (() => void) | undefined;
@@ -96,7 +96,7 @@ export class PoolEvents {
     });
   }
 
-  /** [CON-17] */
+  /** [CON-17] If the message is an event's poll, builds the event from the poll and its edits, changes and answers. */
   #aggregate({
     entry,
     origin,
@@ -247,7 +247,10 @@ export class PoolEvents {
     return reading;
   }
 
-  /** Loads older events that consist only of a poll, because they have no relation that is read at each start. */
+  /**
+   * Searches the stored polls for upcoming events that have no `event` relation. Other events are loaded at startup
+   * through that relation.
+   */
   readStoredPolls(): Promise<void> {
     const read = async () => {
       const { logs, entries } = this.#openPool;
@@ -270,7 +273,8 @@ export class PoolEvents {
 }
 
 function relationKinds(nowMs: () => number, isWanted: (id: string, date: string) => boolean) {
-  // A margin of three days covers every time zone, the hour of the last date and the length of an all-day event.
+  // `shownMs` is a local time without a zone, and may be only a day. A margin of three days covers any zone, any hour
+  // of that day, and the length of an all-day event.
   const isAhead = (shownMs: number) => shownMs + 3 * DAY_MS > nowMs();
   return {
     plan: relationKind('event', {

@@ -68,7 +68,7 @@ function endsInTime(plan: EventPlan): boolean {
   return isDay(until) && isClock(until) && isBetween;
 }
 
-/** Returns the last day on which a series may have a date before the pool's time limit deletes the event's message. */
+/** Returns the last day on which a series can have a date, if the pool deletes the event's message after `keptDays`. */
 export function lastDayOf(zone: string, writtenMs: number, keptDays: number): string | undefined {
   return keptDays > 0 ? dayOf(clockIn(writtenMs + (keptDays - 1) * DAY_MS, zone)) : undefined;
 }
@@ -78,7 +78,7 @@ export function withinTimeLimit(plan: EventPlan, writtenMs: number, keptDays: nu
   return until && plan.until && until < plan.until ? { ...plan, until } : plan;
 }
 
-/** Returns whether a time limit would end the series, or delete the event's message, before one of its upcoming dates. */
+/** Returns whether the event would lose an upcoming date if the pool deleted its messages after `keptDays`. */
 export function losesDates(schedule: Schedule, writtenMs: number, keptDays: number, nowMs: number) {
   const { zone } = schedule.plan;
   const plan = withinTimeLimit(schedule.plan, writtenMs, keptDays);
@@ -127,8 +127,8 @@ function datesSkipped(plan: EventPlan, start: string): number {
 }
 
 /**
- * Returns the schedule after an edit. Which occurrence the new start stands for depends on the former start, so the
- * result records it in `startDate`.
+ * Returns the schedule after an edit. The result records in `startDate` which occurrence the new start stands for,
+ * because that cannot be worked out later without the former plan.
  */
 export function replanned(schedule: Schedule, plan: EventPlan): Schedule {
   const { firstDay, changes } = schedule;
@@ -151,7 +151,7 @@ export function plannedSlots(schedule: Omit<Schedule, 'changes'>): Slot[] {
   return slots;
 }
 
-/** Returns the days of a series that lie before its present start because an edit has moved the start. */
+/** If an edit has moved the start of a series to a later occurrence, returns the occurrences before that one. */
 export function earlierSlots(schedule: Schedule): Slot[] {
   const { plan, firstDay, changes } = schedule;
   const length = Math.min(periodsAfter(schedule), DATES_MAX);
@@ -221,7 +221,7 @@ export function restOf(schedule: Schedule, nowMs: number): EventPlan {
   return { ...plan, ...(first && movedTo(first.start, plan)) };
 }
 
-/** Returns the moves and cancellations of a series, each with the `date` that its occurrence has in a copy made with `plan`. */
+/** Returns the moves and cancellations of a series, mapped to the dates of a copy of the series that has `plan`. */
 export function changesInCopy(schedule: Schedule, plan: EventPlan, nowMs: number) {
   if (plan.repeat === undefined || plan.repeat !== schedule.plan.repeat) return [];
   const former = plannedSlots(replanned(replanned(schedule, restOf(schedule, nowMs)), plan));

@@ -1,5 +1,5 @@
-// Connects a visitor to the device that serves a file link. The signals pass through any node, and the content then
-// flows directly.
+// Connects a visitor to the device that serves a file link. Any node can forward the WebRTC signaling, and the file
+// then flows directly.
 
 import { SerialQueue } from '@rockpool/async/serial-queue';
 import { type Bytes, encodeCbor, equalBytes, type ServerFrame } from '@rockpool/protocol';

@@ -94,7 +94,7 @@ class OwnLinks {
     return link !== undefined;
   }
 
-  /** Ends the links that can no longer work, so that no list and no store keeps the names of their files. */
+  /** Ends the links that have expired or whose file is gone, so that the file's name is neither listed nor stored. */
   async endDead(): Promise<void> {
     const engine = this.#engine;
     await engine.replacing;
@@ -108,8 +108,8 @@ class OwnLinks {
   }
 
   /**
-   * Resolves to true only if the file is known to be gone, because a pool or an offer that this device lacks may still
-   * arrive.
+   * Resolves to true only if the file is known to be gone. It is not enough that this device lacks the pool or the
+   * file's message, because either may still arrive.
    */
   async #isFileGone({ poolId, entryId, offeredMs }: SharedLink, isHere: boolean): Promise<boolean> {
     const { openPools, swarm, session } = this.#engine;
@@ -124,7 +124,7 @@ class OwnLinks {
     if (record !== undefined && !openPool.logs.isDeleted(record)) return false;
     if (record !== undefined && (isHere || openPool.logs.showsRetraction(record))) return true;
     const timeMs = record ? shownTime(record).ms : (offeredMs ?? Number.POSITIVE_INFINITY);
-    // Only the pool's time limit counts here, because this device's own limit deletes no file on another device.
+    // Only the pool's retention time counts. A shorter one that is set on this device deletes nothing on other devices.
     const { keptDays } = openPool.rules.current;
     return keptDays > 0 && session.isClockRight && timeMs < session.nowMs() - keptDays * DAY_MS;
   }

@@ -12,7 +12,7 @@ export const ANONYMOUS_SESSION_READS_MAX = 16;
 export const ANONYMOUS_SESSION_ANSWER_MS = 8_000;
 /** A device closes the connection of a visitor who requests nothing for this long. */
 export const ANONYMOUS_SESSION_IDLE_MS = 120_000;
-/** After this long without data, the visitor is told that the device is silent, while the attempts continue. */
+/** After this long without data, the visitor is told that the download has stalled. The page keeps trying. */
 export const ANONYMOUS_SESSION_STALL_MS = 3_000;
 /** A visitor tries at most this many connections for one read. */
 export const ANONYMOUS_SESSION_TRIES_MAX = 4;

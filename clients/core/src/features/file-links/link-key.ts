@@ -1,5 +1,5 @@
-// [LINK-1] Encrypts the signals of an anonymous session with the file link's key, using AES-256-GCM with a random nonce
-// before the ciphertext.
+// [LINK-1] Encrypts the WebRTC signaling between a visitor and the serving device with the file link's key. The cipher
+// is AES-256-GCM, and a random nonce precedes the ciphertext.
 
 import { type Bytes, concatBytes, encodeCbor, utf8 } from '@rockpool/protocol';
 import {

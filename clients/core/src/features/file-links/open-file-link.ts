@@ -1,4 +1,5 @@
-// Opens a file link without an account and without a store. A broken connection is replaced, and the reads continue.
+// Opens a file link for a visitor, who needs no account and no local storage. If the connection breaks, a new one is
+// made and the reads continue.
 
 import { type Bytes, concatBytes } from '@rockpool/protocol';
 import {

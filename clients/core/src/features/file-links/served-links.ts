@@ -28,7 +28,7 @@ import { ServedSession } from './served-session.ts';
 import { type FileLinkValue, linkSchema, type SharedLinks } from './shared-links.ts';
 
 const ROW_BYTES_MAX = 2048;
-/** Anybody can send signals, so the number that wait to be decrypted is limited. */
+/** Anybody can send signaling messages to this device, so the queue of those waiting to be decrypted is limited. */
 const SIGNALS_WAITING_MAX = 64;
 type Offer = Extract<AnonymousSessionSignal, { type: 'offer' }>;
 
@@ -80,7 +80,7 @@ export class ServedLinks {
     return this.#links.has(id);
   }
 
-  /** Ends the links that have expired or that another device has revoked, and shares the others with the person's devices. */
+  /** Ends the links that have expired or were revoked on another device, and syncs the rest to the person's devices. */
   async update(): Promise<void> {
     const inUse = this.#inUse();
     const changes = [...this.#links.values()].map((link) => {
@@ -171,7 +171,7 @@ export class ServedLinks {
   ) {
     const { platform } = this.#engine;
     const { connection, visitor } = offer;
-    // A new offer means that the visitor's former connection has broken, which this side may not have noticed yet.
+    // A visitor sends a new WebRTC offer only if its connection has broken, which this side may not have noticed yet.
     for (const anonymousSession of [...this.#anonymousSessions.values()])
       if (equalBytes(anonymousSession.visitor, visitor)) anonymousSession.served.connection.close();
     const file = hasFile(link) ? await this.#open(link) : failed('FILE_LINK_GONE');
@@ -226,8 +226,8 @@ export class ServedLinks {
   }
 
   /**
-   * Returns false once the entry is retracted or the file is deleted on this device, because a read would then download
-   * the file again.
+   * Returns whether the file is still complete on this device. After a deletion it must not be read, because reading
+   * would download it again.
    */
   #isHere({ poolId, entryId }: FileLinkValue): boolean {
     const { openPools, swarm } = this.#engine;

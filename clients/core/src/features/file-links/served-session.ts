@@ -73,7 +73,7 @@ export class ServedSession {
     if (this.#isSending || channel === undefined) return;
     this.#isSending = true;
     const send = (frame: Bytes) => {
-      // Under a low transfer limit, sending one read may take longer than the idle timeout.
+      // If the upload rate is limited, answering a single request may take longer than the idle timeout.
       this.#restartIdleTimer();
       return channel.send(frame);
     };
@@ -101,7 +101,7 @@ export class ServedSession {
       );
   }
 
-  /** An idle session is closed, so that a page that downloads nothing frees its place. The page reconnects when it needs to. */
+  /** Idle sessions are closed, because a device serves only a few at once. The visitor's page reconnects if needed. */
   #restartIdleTimer(): void {
     this.#cancelIdle();
     if (this.connection.isClosed) return;

@@ -1,6 +1,6 @@
-// Manages the WebRTC connection of one anonymous session, on either side. The visitor makes the offer, and the
-// connection is never renegotiated. The platform checks the certificates against the session descriptions, which only
-// somebody with the file link can have encrypted.
+// Manages the WebRTC connection between a visitor and the device that serves a file link, on either side. The visitor
+// makes the offer, and the connection is never renegotiated. The peer is authenticated by the certificate fingerprint
+// in its session description, which only somebody with the link's key can have encrypted.
 
 import { SerialQueue } from '@rockpool/async/serial-queue';
 import { type Bytes, utf8 } from '@rockpool/protocol';

@@ -1,5 +1,5 @@
-// Shares the file links among all of a person's devices (LINK-4). A link's version only grows as its state advances, so
-// neither a later download nor a restored backup brings back a revoked link.
+// Syncs the file links among all of a person's devices (LINK-4). The highest version of a link wins, and the version
+// grows from active to revoked to ended. So neither a later download nor a restored backup brings back a revoked link.
 
 import {
   bytes,
@@ -39,8 +39,8 @@ const sharedSchema = map({ ...FIELDS, device: text(64) }, { offeredMs: uint() })
 
 export type FileLinkValue = SchemaType<typeof linkSchema>;
 /**
- * A shared link also has the id (in hex) of the device that made it, which alone serves the file. `offeredMs` gives the
- * offer's time to devices that lack the offer.
+ * A shared link also has the id (in hex) of the device that made it, which alone serves the file. `offeredMs` is when
+ * the file was sent to its pool, so that a device without that message can tell when the file expires.
  */
 export type SharedLink = SchemaType<typeof sharedSchema>;
 

@@ -1,4 +1,5 @@
-// Declares the actions for offering, fetching and keeping files. docs/using/files.md describes the feature for users.
+// Declares the actions for sending, downloading and storing files. A file is sent as an offer: a message that describes
+// the file, whose content other devices then fetch. docs/using/files.md describes the feature for users.
 
 import { failuresOf } from '../../base/result.ts';
 import type { FileSettings } from '../../blocks/files/file-settings.ts';
@@ -11,11 +12,11 @@ import type { Id } from '../../view/entries.ts';
 const IDEMPOTENT = { remote: 'idempotent' } as const;
 
 export interface StorageUse {
-  /** This is the size of all files on this device, excluding originals that are read in place. */
+  /** This is the size of all stored files. Sent files that are read from their original location do not count. */
   readonly bytes: number;
   /**
-   * This much of `bytes` may be deleted to free space: the files that are not kept, pinned, unsent, being transferred
-   * or a last copy.
+   * This much of `bytes` may be deleted to free space. It excludes files that are marked with `keepFile`, pinned, not
+   * yet delivered, being transferred, or possibly the last copy.
    */
   readonly freeableBytes: number;
   readonly files: number;
@@ -37,9 +38,12 @@ export interface LastCopy {
   readonly poolId: Id;
   readonly entryId: Id;
   readonly size: number;
-  /** The field is set if no other copy is known. Otherwise copies exist, but their devices rely on this device's copy. */
+  /** Set if no other copy is known. Otherwise other devices have copies, but may delete them, counting on this one. */
   readonly isOnlyHere?: true;
-  /** The file is not deleted to free space, because it is kept, pinned, unsent, served by a file link or in "My devices". */
+  /**
+   * The file is never deleted to free space, because it is marked with `keepFile`, pinned, not yet delivered, served by
+   * a file link, or in "My devices".
+   */
   readonly isNeeded?: true;
 }
 
@@ -75,7 +79,7 @@ export interface FilePreview {
   readonly image?: Uint8Array;
 }
 
-/** Gives a file's place in an album, a group of photos and videos that were sent together. Each file is an entry of its own. */
+/** Gives a file's position in an album: photos and videos that were sent together, each as an entry of its own. */
 export interface AlbumPlace {
   /** The id is 16 random hex digits. Only files from the same device and for the same readers form an album. */
   readonly id: string;
@@ -171,7 +175,10 @@ export const files = {
           },
         ) => Acted<FileOffer>
       >(),
-    /** Stores a client's own data (`note`) about a file that the client has yet to offer. The key must not contain a slash. */
+    /**
+     * Stores a client's metadata (`note`) for a file that is waiting to be sent, so that sending can resume after a
+     * restart. The key must not contain a slash.
+     */
     keepOutgoing: onDevice<(poolId: Id, key: string, note: Uint8Array) => Acted>(IDEMPOTENT),
     /** Stores the content of an outgoing file, or removes it if `content` is omitted. */
     keepOutgoingContent:
@@ -193,7 +200,7 @@ export const files = {
     openFile: inPool<
       (poolId: Id, entryId: Id, options?: { readonly isEarly?: boolean }) => Acted<FileSource>
     >({ isLocal: true }),
-    /** Adds the older files that `hasOlderFiles` indicates to the pool's `files`. They stay listed until the pool sleeps. */
+    /** If the pool's view has `hasOlderFiles`, loads those into its `files`. They stay listed until the pool sleeps. */
     readOlderFiles: inPool<(poolId: Id) => Acted>({ isLocal: true }),
     /** Reads a file's preview, even if the file is too old to be in the view. Without a preview, the result is `{}`. */
     readPreview: inPool<(poolId: Id, entryId: Id) => Acted<FilePreview>>({ isLocal: true }),
@@ -202,14 +209,14 @@ export const files = {
     /** Stops a download until `fetchFile` is called. The blocks that have arrived are kept. */
     pauseFile: inPool<(poolId: Id, entryId: Id) => Acted>({ isLocal: true }),
     /**
-     * Cancels a download or deletes this device's copy, but never an original. `fetchFile` or a new offer downloads the
-     * file again. The action is refused while no recipient has a file that this device offers and, with
-     * `keepsLastCopy`, if the file is a last copy.
+     * Cancels a download or deletes this device's copy, but never the original file on the person's disk. `fetchFile`
+     * or a new offer downloads the file again. Fails if this device sent the file and nobody has received it yet. With
+     * `keepsLastCopy`, also fails if this may be the last copy.
      */
     deleteFileHere: inPool<
       (poolId: Id, entryId: Id, options?: { readonly keepsLastCopy?: boolean }) => Acted
     >({ isLocal: true }),
-    /** A kept file is fetched, and is never deleted to free space. */
+    /** With `isKept`, downloads the file and protects it from being deleted to free space. */
     keepFile: inPool<(poolId: Id, entryId: Id, isKept: boolean) => Acted>({ isLocal: true }),
     /** Records in the history of transfers where the file was saved: a path, or the name that a browser gave the file. */
     trackSaved: inPool<(poolId: Id, entryId: Id, savedAs: string) => Acted>({ isLocal: true }),
@@ -224,9 +231,9 @@ export const files = {
     /** Changes the given settings. `askAboveBytesByPool` is replaced as a whole. */
     setFileSettings: onDevice<(settings: Partial<FileSettings>) => Acted>(),
     /**
-     * Deletes the oldest freeable files, of one pool or of all, until `bytes` are freed or no such file remains. With
-     * `withSent`, the action continues with the person's own files that another device has confirmed, although that
-     * device may rely on this copy.
+     * Deletes the oldest files that are safe to delete, in one pool or in all, until `bytes` are freed or none is left.
+     * With `withSent`, it then also deletes files that the person sent and another device has received, although that
+     * device may delete its copy too.
      */
     freeUp:
       onDevice<

@@ -17,8 +17,8 @@ export class BackedUpFiles {
   }
 
   /**
-   * Makes the pools that offer these files list their backups, which a pool that was opened only to count its files has
-   * not done yet.
+   * Fetches the backup's list of files for each pool that has one of these files. A pool that was opened only to count
+   * its files does not have that list yet.
    */
   async list(fileIds: readonly string[]): Promise<void> {
     const due = [...this.#spare.keys()].filter(
@@ -30,7 +30,7 @@ export class BackedUpFiles {
     await Promise.all(due.map(catchUp));
   }
 
-  /** The backup of every pool in which the file is offered must have the file, because each pool has different members. */
+  /** A file that was sent in several pools must be in each pool's backup, because members can read only their own. */
   has(fileId: string): boolean {
     const offers = this.#offersOf(fileId);
     return (

@@ -31,9 +31,9 @@ interface StoredFile {
   timeMs: number;
   /** A needed file is never deleted, even if other devices have it. */
   isNeeded: boolean;
-  /** The standing says what role this device's copy has among the copies on all devices. */
+  /** Says how much the other devices depend on this copy, from `only` (no other is known) to `spare` (enough exist). */
   readonly standing: Standing;
-  /** The file was received and is listed in the backup, so nobody is asked before it is deleted. */
+  /** The file came from another device and the pool backup has it, so it can be deleted without asking the person. */
   readonly isBackedUp: boolean;
   readonly isOnlyMine: boolean;
   /** The flag is true if this person has offered the file. */
@@ -81,8 +81,8 @@ export class FileCache {
   }
 
   /**
-   * A chain change may have removed a device that kept files. The next trim must then not be deferred, because a
-   * phone's page seldom runs for long.
+   * A membership change may have removed a device that stored files, which this device may have to download in its
+   * stead. So the next check is not postponed: on a phone, the page seldom runs for long.
    */
   onChainsChanged(): void {
     this.#lastTrim = { ...this.#lastTrim, ms: 0 };
@@ -129,8 +129,8 @@ export class FileCache {
   }
 
   /**
-   * Runs `work` while all pools with file offers are open, because a file without an offer in any open pool would count
-   * as spare.
+   * Runs `work` while all pools that have files are open. Otherwise a file from a sleeping pool would seem to belong to
+   * no pool, and so to be safe to delete.
    */
   withAllOffers<T>(work: () => Promise<T>): Promise<T> {
     const { pools, sleep } = this.#engine;
@@ -142,8 +142,8 @@ export class FileCache {
   }
 
   /**
-   * Deletes spare copies first, then the copies that this device has as a keeper, and then those that must be read back
-   * from a backup. Resolves to the number of bytes freed.
+   * Deletes files that enough other devices store, then files that only a few store, and then files that only a backup
+   * has, each after a test download. Resolves to the number of bytes freed.
    */
   async freeUp(bytes: number, pool?: string, withSent = false): Promise<number> {
     const stored = await this.#withBackups(pool);
@@ -191,8 +191,8 @@ export class FileCache {
     if (bytesOf(swarm.files()) <= cacheBytes) return this.#setExcess(0);
     const cached = (await this.#withBackups()).filter(countsForCache);
     const excess = sizeOf(cached) - cacheBytes;
-    // This device is not a keeper of a file that is larger than its cache, but such a file must stay until the person
-    // has had time to save it.
+    // A file larger than the whole cache is deleted even if only a few other devices store it. But like any file, it
+    // first stays for a grace period, so that the person has time to save it.
     const beforeMs = platform.clock.nowMs() - CACHE_GRACE_MS;
     const isOnDevices = ({ file, standing }: StoredFile) =>
       file.size > cacheBytes ? !isLastCopy(standing) : standing === 'spare';
@@ -201,8 +201,8 @@ export class FileCache {
     const onDevices = unused.filter(isOnDevices);
     const backedUp = unused.filter((it) => !isOnDevices(it));
     const lasting = Math.max(0, excess - sizeOf(spare));
-    // The excess is updated first, because reading files back may take longer than a phone's page runs, and new files
-    // must not wait for that.
+    // Test downloads from a backup may take longer than a page runs on a phone. So the excess is updated before them,
+    // or else a cache that still counts as full would block new downloads.
     if (backedUp.length > 0) await this.#setExcess(lasting);
     const freed = await this.#deleteOldest({ onDevices, backedUp }, excess, { wasSpare: true });
     if (freed < Math.min(excess, sizeOf(spare))) this.checkSoon();
@@ -229,7 +229,7 @@ export class FileCache {
     });
   }
 
-  /** [FILE-22] Downloads deleted files again if this device must replace a keeper that is gone, as far as the files fit. */
+  /** [FILE-22] Downloads evicted files again, as far as they fit, if a device that was meant to store them is gone. */
   async #fetchAsKeeper(): Promise<void> {
     const { swarm, openPools, platform } = this.#engine;
     this.#haveDevicesChanged = false;
@@ -257,8 +257,8 @@ export class FileCache {
   }
 
   /**
-   * `marks` is applied only to files that other devices keep. A file that only a backup keeps would otherwise be
-   * downloaded again just to be deleted again.
+   * With `marks.wasSpare`, a deleted file is downloaded again if too few other devices store it later. Files that only
+   * a backup has never get this mark, because they would be downloaded again just to be deleted again.
    */
   async #deleteOldest(
     {
@@ -280,7 +280,7 @@ export class FileCache {
       if (isNeeded || mustStay(file)) continue;
       if (leftToBackup.has(file)) {
         const { usedMs } = file.use;
-        // The person may have opened or kept the file while it was read back.
+        // During the test download from the backup, the person may have opened the file or chosen to keep it.
         if (!(await backups.confirm(file.id)) || mustStay(file) || file.use.usedMs !== usedMs)
           continue;
       } else if (file.complete && ![standing, 'spare'].includes(keepers.standing(file.id))) {
@@ -303,9 +303,8 @@ export class FileCache {
   }
 
   /**
-   * Returns whether the file must not be deleted. A partial file that nobody requested and that is not growing is not
-   * needed, because it may never become complete. A partial file that the person has paused stays, because its download
-   * will continue.
+   * Returns whether the file must stay. A partial file may be deleted if nobody requested it and its download has
+   * stalled, because it may never complete. One that the person has paused stays, because its download will continue.
    */
   #isNeeded(file: SharedFile): boolean {
     const { swarm, isStarting } = this.#engine;
@@ -325,7 +324,7 @@ export class FileCache {
     await Promise.all([...openPools.values()].map((openPool) => openPool.allFiles()));
   }
 
-  /** Works like `#stored`, but first lists the backups that could affect the result. */
+  /** Works like `#storedFiles`, but first fetches the file lists of the backups that could affect the result. */
   async #withBackups(pool?: string): Promise<readonly StoredFile[]> {
     const { swarm, openPools } = this.#engine;
     await this.#allRead();

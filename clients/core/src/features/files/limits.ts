@@ -11,8 +11,8 @@ export const LAST_COPIES_LISTED_MAX = 1000;
 /** Once a person has sent this many files to a pool within 24 hours, their further files are sent without a preview image. */
 export const PREVIEW_IMAGES_PER_DAY_MAX = 500;
 /**
- * Trimming opens all sleeping pools that have files, so it waits until the cache has changed by this share or
- * CACHE_WAKES_AFTER_MS has passed.
+ * Trimming the cache wakes all sleeping pools that have files. So it is postponed until the excess has changed by this
+ * share of the cache size, or TRIM_DELAY_MAX_MS has passed.
  */
 export const CACHE_WAKES_AT_SHARE = 0.05;
 export const CACHE_WAKES_AFTER_MS = 3_600_000;

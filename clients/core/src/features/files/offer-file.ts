@@ -85,7 +85,7 @@ interface ReadyOffer {
   readonly to?: Id | undefined;
   readonly preview: Preview | undefined;
   readonly once: boolean;
-  /** Begins to serve the file. Resolves to true if the file must be withdrawn again should no entry be written. */
+  /** Starts serving the file. Resolves to true if it was not served before, so that a failed offer must undo that. */
   share(): Promise<boolean>;
   readonly write: WriteMessage;
 }

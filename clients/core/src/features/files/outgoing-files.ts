@@ -1,5 +1,5 @@
-// Stores outgoing files from the moment that the person sends them until they are offered, because a client may stop at
-// any time. The files are rows of their pool, so they are locked and erased with the pool.
+// Stores outgoing files from the moment that the person sends them until their message is written, because a client may
+// stop at any time. They are stored under their pool's key prefix, so they are locked and erased with the pool.
 
 import type { Bytes } from '@rockpool/protocol';
 import { concatBytes, toHex } from '@rockpool/protocol';

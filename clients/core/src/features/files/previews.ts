@@ -36,8 +36,8 @@ export const previewAggregator: Aggregator = {
   fields: ['preview', 'album'],
   aggregate(message) {
     const { facts, place, caption } = previewIn(message) ?? {};
-    // A record that was moved to a rewritten log gets no caption, because the caption's sequence number would name
-    // another message there.
+    // A file refers to its caption by sequence number. If the file's record was moved to a new log after a fork, that
+    // number would name another message, so the caption is dropped.
     const hasCaption = caption !== undefined && message.origin.formerId === undefined;
     const captionId = hasCaption && entryId(recordPlace(message.entry.id)[0], caption);
     return {

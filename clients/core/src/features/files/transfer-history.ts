@@ -51,7 +51,7 @@ const transferSchema = map(
 
 /** Adds this device's transfers to the history, and removes the transfers of deleted files. */
 export class TransferHistory {
-  /** The history has its own copy of each file name, which must be removed when the file expires or is deleted for everybody. */
+  /** Schedules the removal of files that have expired or were deleted for everybody, whose names must not stay here. */
   readonly forgetting: Soon;
   readonly #engine: FeatureContext;
   readonly #scope: Scope;
@@ -100,12 +100,12 @@ export class TransferHistory {
     if (mayBeSettled && (await openPool.logs.reader.isSettled(recordPlace(entryId)))) return false;
     const record = await openPool.record(entryId);
     if (this.#scope.isClosed) return false;
-    // [REC-11] This device once had the offer at that log position, so the offer must have been moved. The transfer is
-    // removed, because a deletion of the moved offer would go unnoticed.
+    // [REC-11] This device recorded the transfer, so it once had the file's message at that log position. If it is not
+    // there, it has been moved to a new log. A deletion there would go unnoticed, so the transfer is removed.
     const isOffer = entry === undefined && ['file', 'whisper'].includes(record?.header.kind ?? '');
     if (!isOffer && openPool.members.newestId(deviceId) === openPool.deviceId) return true;
-    // This device may never get the offer's record. The offer then counts as deleted if it is older than the pool's
-    // time limit.
+    // This device may never get the file's message. The file then counts as deleted once it is older than the pool's
+    // retention time.
     return record ? openPool.logs.isDeleted(record) : offeredMs < openPool.keeping.deletedBeforeMs;
   }
 
@@ -153,8 +153,8 @@ export class TransferHistory {
 }
 
 /**
- * Adds a transfer to the history, or adds facts to an existing transfer. The version starts at the offer's time, so
- * that a new device that fetches old files displaces no newer transfers.
+ * Adds a transfer to the history, or updates it. The history keeps the transfers with the highest versions. A version
+ * starts at the time when the file was sent, so that a new device that downloads old files pushes out no newer ones.
  */
 export function trackTransfer(
   values: SharedValues,
@@ -177,8 +177,8 @@ export function trackTransfer(
 }
 
 /**
- * Removes the transfers of deleted files on all devices. A removal only increments the version, because with the
- * current time as its version it would push real transfers out of the history.
+ * Removes the transfers of deleted files on all devices. Each leaves a tombstone whose version is only one higher. With
+ * the current time as their version, tombstones would push real transfers out of the history.
  */
 async function forgetTransfers(
   values: SharedValues,

@@ -96,8 +96,7 @@ async function findOriginal(
   const openPool = await engine.sleep.use(call.value.poolId);
   const entry = (await openPool?.message(entryId))?.entry;
   if (openPool === undefined || !isTextOrFile(entry)) return failed('MESSAGE_UNKNOWN');
-  // Whispers that a private chat shows from another pool may be forwarded, because they are the chat's ordinary
-  // messages.
+  // A private chat may store some of its ordinary messages as whispers in another pool. Those may be forwarded.
   if (entry.whisperTo && openPool.id === poolId && !isToOwn) return failed('FORWARD_WHISPER');
   if (entry.kind === 'text') return succeeded({ entry, openPool });
   await openPool.allEntries();
@@ -107,8 +106,8 @@ async function findOriginal(
   // from another pool, and get its content by asking this person to forward the offer.
   if (opened.ok && (isToOwn || openPool.files.hasCome(entryId)))
     return succeeded({ entry, openPool });
-  // The download is started here, because a file that came through another pool looks complete, so the person cannot
-  // request it.
+  // If this device has the content only from another pool, the file looks complete and the person cannot start a
+  // download. So it is started here.
   if (opened.ok) await openPool.files.fetch(entryId);
   return failed('FORWARD_FILE_MISSING');
 }
@@ -152,8 +151,8 @@ function sourceOf(engine: FeatureContext, poolId: Id, { author }: Message): stri
 }
 
 /**
- * Returns each copy's place in a new album, keyed by the id of its original. A lone file from an album gets no place
- * unless its caption is forwarded too.
+ * Returns each copy's position in a new album, keyed by the id of its original. A single file from an album forms no
+ * album, unless its caption is forwarded too.
  */
 function newAlbums({ platform }: FeatureContext, originals: readonly Original[]) {
   const places = new Map<Id, AlbumPlace>();
@@ -192,8 +191,8 @@ async function offerAgain(
     once: openPool.isOwn && album === undefined,
     share: async () => {
       const isNew = !audiences.some((audience) => file.servedPools.has(audience));
-      // The file is copied into the store, because what a person saves for themselves must outlast an original that is
-      // read in place.
+      // A file that is served from its original location on disk is copied into the store, because a file saved to
+      // "My devices" must survive if the original is moved or deleted.
       if (openPool.isOwn && file.use.isInPlace)
         await swarm.shareFile(audiences, await swarm.importFile(opened.value));
       else for (const audience of audiences) swarm.serve(file.id, audience);

@@ -1,4 +1,4 @@
-// Declares the action that hands a text or a file to a page without an account, using a six-digit code.
+// Declares the action that sends a text or a file link to a browser without an account, paired by a six-digit code.
 
 import type { ActionResult } from '../../base/result.ts';
 import { failuresOf } from '../../base/result.ts';

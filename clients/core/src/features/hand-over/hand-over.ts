@@ -89,8 +89,8 @@ export async function takeOver(
     const plain = await keys.open(KEYS, (await meeting.receive('sealed')).sealed, INFO);
     const content = plain && decodeHandedContent(plain);
     if (content?.ok === false && content.isNewer) throw new MeetingEnded('UPDATE_NEEDED');
-    // The hash is compared because anybody can encrypt to the key, whereas the check number covers only the sender's
-    // content.
+    // Anybody can encrypt to this page's public key. Only the hash proves that this is the content for which the two
+    // people compared the check number.
     if (!content?.ok || !equalBytes(handedHash(content.value), contentHash))
       throw new MeetingEnded('NEARBY_LEFT');
     await meeting.send({ step: 'done' });
@@ -102,8 +102,7 @@ async function outcomeOf<T>(meeting: Meeting, run: () => Promise<T>): Promise<Ac
   try {
     return succeeded(await run());
   } catch (error) {
-    // Errors other than MeetingEnded are possible, because encrypting to a key that is not a point on the curve throws
-    // too.
+    // Other errors are possible too: encrypting throws if the other side has sent an invalid public key.
     return failed(error instanceof MeetingEnded ? error.code : 'NEARBY_LEFT');
   } finally {
     await meeting.leave();

@@ -53,7 +53,7 @@ export class Meeting {
     this.#wake();
   }
 
-  /** Delivery is not checked: if the step is lost, the next wait ends the meeting. */
+  /** Delivery is not checked. If the message is lost, the next `receive` times out and ends the meeting. */
   async send(step: HandOverStep): Promise<void> {
     await this.#connection?.request({ type: 'pass', body: encodeCbor(step) });
   }
@@ -85,8 +85,8 @@ export class Meeting {
   }
 
   /**
-   * Waits until `find` returns a value. Steps that have arrived still count after the other side has left, but not
-   * after it has said no.
+   * Waits until `find` returns a value. Messages that have already arrived can still be read after the other side has
+   * disconnected, but not after it has declined.
    */
   async #until<T>(find: () => T | undefined): Promise<T> {
     const cancel = this.#clock.after(PAIRING_LIFE_MS, () => this.end('NEARBY_TIME_OVER'));

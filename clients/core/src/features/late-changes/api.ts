@@ -1,8 +1,8 @@
-// Declares how a pool's view reports edits of, and reactions to, texts that are older than the view.
+// Declares how a pool's view reports edits and reactions for messages that are too old to be among its entries.
 
 import type { Id } from '../../view/entries.ts';
 
-/** Describes an edit of a text, or a reaction to a text. A search for `timeMs` finds the text in its current state. */
+/** Describes an edit of a message, or a reaction to it. To get the changed message, search the history at `timeMs`. */
 export interface LateChange {
   readonly entryId: Id;
   /** This is the time of the original text, not of the change. */

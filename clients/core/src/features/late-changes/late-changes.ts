@@ -1,4 +1,5 @@
-// Reports changes to older texts for programs that follow a pool, because comparing two views would not reveal them.
+// Reports edits and reactions for messages that are too old to be in a pool's view. A program that watches the pool by
+// comparing successive views would otherwise miss them.
 
 import { toHex } from '@rockpool/protocol';
 import { logOf } from '../../base/log.ts';

@@ -1,4 +1,4 @@
-// Connects the mailbox's switch to the engine, and shows whether the servers offer a mailbox.
+// Implements the action that switches a pool's mailbox on or off, and shows whether the servers offer a mailbox.
 
 import { failed, succeeded } from '../../base/result.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';

@@ -29,10 +29,7 @@ declare module '../../base/errors.ts' {
   }
 }
 
-/**
- * Describes the newest deletion that this device has written to one of its logs, while no other member's device is
- * known to have the deletion.
- */
+/** Describes the newest deletion in one of this device's logs, until another member is known to have received it. */
 export interface UnsentDeletion {
   /** The id is the log position of the deletion's record, in the format of an entry id. */
   readonly id: Id;
@@ -52,7 +49,7 @@ type UnreadRuns = NonNullable<PoolView['unreadRuns']>;
 
 export const failed = failuresOf(ERRORS);
 
-/** `keepAwake` lasts this long, because browsers may run a hidden page's timers only once a minute. */
+/** `keepAwake` lasts this long. A hidden page's timers are throttled, so it may renew it only once a minute. */
 export const KEPT_AWAKE_MS = 90_000;
 
 export const messages = {
@@ -89,8 +86,8 @@ export const messages = {
     /** Marks the entries that the person has on the screen as read. 'all' marks every entry. */
     markShown: atOnce<(poolId: Id, entryIds: readonly Id[] | 'all') => void>(),
     /**
-     * Called when the person has reached the end of a conversation or written in it. Marks as read what was unread in
-     * their view, except important messages, whose authors may be told who has seen them.
+     * Marks the entries in `unreadRuns` as read, when the person has reached the end of a conversation or written in
+     * it. Messages flagged as important stay unread, because their authors may be told who has seen them.
      */
     skipUnread: atOnce<(poolId: Id, unreadRuns: UnreadRuns) => void>(),
   },

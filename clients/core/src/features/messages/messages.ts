@@ -105,7 +105,8 @@ function skipUnread(
 function hasUnsent(openPool: OpenPool): boolean | undefined {
   const known = openPool.hasUnsent();
   if (known !== undefined) return known;
-  // Until a server answers, only the delivery statuses show what an earlier run did not send.
+  // No server has answered yet. Until then, only the messages' delivery statuses show what was left unsent before the
+  // last shutdown.
   const { texts, files, hasDeletions } = unsentIn([openPool.view()]);
   return (
     (openPool.members.all().size > 1 && (texts + files.length > 0 || hasDeletions)) || undefined

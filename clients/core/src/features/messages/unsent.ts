@@ -10,13 +10,13 @@ import type { UnsentDeletion } from './api.ts';
 
 interface Unsent {
   readonly texts: number;
-  /** Other members may have these files' offers, but none of them has the content. */
+  /** Other members may have received the messages of these files, but none of them has the content. */
   readonly files: readonly FileEntry[];
   /** If true, other members would keep something that this person has deleted. */
   readonly hasDeletions: boolean;
 }
 
-/** Returns the deletions that nobody would receive without this device, or without all of the person's devices. */
+/** Returns the deletions that would reach nobody if this device, or all of the person's devices, were gone. */
 export function unsentDeletionsIn(
   { id, members, mailbox, unsentDeletions = [] }: PoolView,
   without: 'device' | 'person' = 'device',
@@ -30,7 +30,7 @@ export function unsentDeletionsIn(
   });
 }
 
-/** Returns what this person has sent that would be lost without this device, or without all of their devices. */
+/** Returns the person's messages that would be lost if this device, or all of their devices, were gone. */
 export function unsentIn(
   pools: readonly PoolView[],
   without: 'device' | 'person' = 'device',
@@ -53,8 +53,8 @@ export function unsentMessages(pool: PoolView, without: 'device' | 'person'): re
 }
 
 /**
- * Leaving ends the person's logs at the lengths that this device has, so any messages that it lacks would count only
- * after an owner's ruling.
+ * Returns whether this device may lack some of the person's own messages. That matters before leaving, which ends the
+ * person's logs at the lengths that this device has: later messages stay unconfirmed until an owner accepts them.
  */
 export function mayLackOwnMessages(pool: PoolView): boolean {
   const { members, files, mailbox, missing, unheard = [] } = pool;

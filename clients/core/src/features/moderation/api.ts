@@ -1,4 +1,4 @@
-// Declares the actions with which a person ignores other members and judges what their devices have done.
+// Declares the actions for muting and blocking members, and for handling misbehaving or removed devices.
 
 import type { Acted } from '../../engine/feature.ts';
 import { inPool } from '../../engine/feature.ts';
@@ -6,9 +6,9 @@ import type { Id, PersonView } from '../../view/entries.ts';
 import type { Ignored } from '../../view/pool.ts';
 
 /**
- * Reports that a device has broken the rules, with a proof that this device has checked. `twoRecords`: the device
- * signed two records for one position in its log, so members may see different messages. `forged`: the device signed a
- * record in another device's name, which all devices refuse.
+ * Reports that a device has violated the protocol. The proof has been verified here. `twoRecords`: the device signed
+ * two records for one position in its log, so members may see different messages. `forged`: the device signed a record
+ * in another device's name, which all devices refuse.
  */
 export interface Report {
   readonly id: string;
@@ -42,8 +42,8 @@ export const moderation = {
     /** Hides one of the pool's `reports`, on all devices of this person. */
     dismissReport: inPool<(poolId: Id, reportId: string) => Acted>({ isLocal: true }),
     /**
-     * Decides one of the pool's `unconfirmed` questions for everybody: the messages either stay, or are hidden as
-     * written by a thief.
+     * Decides for everybody about messages of a removed device that the pool lists as `unconfirmed`. They either stay,
+     * or are hidden because a thief may have written them.
      */
     decideUnconfirmed: inPool<(poolId: Id, questionId: string, keeps: boolean) => Acted>({
       isNotForOwnPool: true,

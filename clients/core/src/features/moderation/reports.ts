@@ -1,5 +1,5 @@
-// [REC-14] Sends proofs against a device to the pool's owners as `report` records, and verifies the reports of other
-// devices.
+// [REC-14] Reports to the pool's owners, with proof, when a device has signed conflicting or forged records. Also
+// verifies the `report` records of other devices.
 
 import { fromHex, toHex } from '@rockpool/protocol';
 import type { Log } from '../../base/log.ts';
@@ -15,11 +15,11 @@ export class Reports {
   readonly #openPool: PoolWithMessages & PoolWithLogs;
   readonly #log: Log;
   readonly #proven: Claim[] = [];
-  /** These claims are about devices whose chains have not been read yet. */
+  /** These accusations cannot be verified yet, because the accused device's key is not known. */
   #unchecked: readonly Claim[] = [];
-  /** The map has the log positions of the reports that were read, keyed by reporter and signer. */
+  /** The map has the log positions of the reports that were read, keyed by reporting device and accused device. */
   readonly #read = new Map<string, Set<string>>();
-  /** The map has the claims that this device has found but not yet reported, keyed by claim id. */
+  /** The map has the violations that this device has found but not yet reported, keyed by claim id. */
   readonly #found = new Map<string, Claim>();
 
   constructor(openPool: PoolWithMessages & PoolWithLogs) {
@@ -75,8 +75,8 @@ export class Reports {
     if (claim === undefined || claim.signer === device || this.#found.has(claim.id)) return;
     if (!(await this.#isSigned(claim)) || this.#found.has(claim.id)) return;
     if (this.#isReported(claim) || this.#written(claim.signer) >= REPORTS_PER_DEVICE_MAX) return;
-    // The delay gives a device that was restored from a backup time to repair its log. The delay's random part lets one
-    // of the devices that found the fault report first.
+    // The delay gives a device that was restored from a backup time to repair its log. It is partly random, so that of
+    // several devices that found the same fault, usually only one writes a report.
     const [spread = 0] = platform.random.bytes(1);
     const delayMs = Math.round(REPORT_DELAY_MS * (1 + spread / 256));
     openPool.scope.after(delayMs, () => {
@@ -118,7 +118,7 @@ export class Reports {
     return point !== undefined && claim.isSignedBy(this.#openPool.scope.platform.crypto, point);
   }
 
-  /** Two records for one log position do no harm once their device has moved one of them (REC-11). */
+  /** A fault stops counting once the device may not write, or has moved one of the conflicting records (REC-11). */
   #counts({ kind, signer, logKey, recordIds }: Claim): boolean {
     const { members, logs } = this.#openPool;
     const isRepaired = kind === 'twoRecords' && recordIds.some((id) => logs.isMoved(logKey, id));

@@ -80,16 +80,16 @@ export class ChatReader {
     this.#header = [BRACKETS, COLON].find((it) => it.test(line)) ?? DASH;
     if (this.#undated.length > 0 && WEB_START.test(line)) this.#app = 'web';
     else this.#app = this.#header === DASH ? 'android' : 'ios';
-    // A chat begins with a notice, whose mark shows the writing direction. If the export was truncated, only a header
-    // in Arabic shows the direction.
+    // A chat begins with a notice from WhatsApp, whose Unicode direction mark shows whether the language is written
+    // from right to left. If the export lacks that notice, an Arabic comma in the header is the only sign.
     const isRtl = /^[^\]]*،|^[^\]]*\] ?(?:[^:]*: )?\u200f/.test(line);
     this.#mark = isRtl ? RTL_MARK : MARK;
   }
 
   #blockFrom(line: string): Block | undefined {
     const isIos = this.#app === 'ios';
-    // iOS ends a message with CRLF but a line within a message with LF, so a header that somebody has pasted can be
-    // recognised.
+    // iOS ends a message with CRLF, but a line within a message with LF. So what looks like a header after a bare LF is
+    // just text that somebody has pasted.
     if (
       isIos &&
       this.#hasSeenCrLf &&
@@ -103,8 +103,8 @@ export class ChatReader {
     if (stamp === undefined) return undefined;
     this.#first ??= stamp;
     const first = this.#first;
-    // Android does not mark the end of a message, so only the format distinguishes a header from a date that somebody
-    // has typed.
+    // Android does not mark the end of a message. So a line starts a new message only if its date has the same format
+    // as the first header. Otherwise it is a date that somebody has typed.
     const isAlike = stamp.form === first.form && (first.hasWords || !stamp.hasWords);
     const isSameKind = typeof stamp.date[1] === typeof first.date[1];
     if (!isAlike && !(isIos && isSameKind)) return undefined;
@@ -153,8 +153,8 @@ export class ChatReader {
     for (const { text, bodyAt } of dated) {
       const found = withAuthor(text.slice(bodyAt));
       if (found && !found.isInQuotes) uses.set(found.author, (uses.get(found.author) ?? 0) + 1);
-      // A body that starts with MARK proves that the export uses MARK, because people's own texts may start with
-      // RTL_MARK but not with MARK.
+      // People's own texts may start with a right-to-left mark, but not with a left-to-right mark. So finding the
+      // latter proves that WhatsApp uses it in this export.
       if (found?.body.startsWith(MARK)) mark = MARK;
     }
     const isPerson = (name: string) => (uses.get(name) ?? 0) > (isSentence(name, uses) ? 1 : 0);

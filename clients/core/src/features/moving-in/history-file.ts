@@ -35,7 +35,7 @@ function lines(values: readonly object[]): Uint8Array {
   return utf8(values.map((value) => `${JSON.stringify(value)}\n`).join(''));
 }
 
-/** Encodes the messages as JSON lines, in pieces, which use a fraction of the messages' memory. */
+/** Encodes the messages as chunks of JSON lines, which need far less memory than the message objects. */
 export function messageLines(messages: readonly ImportedMessage[]): readonly Uint8Array[] {
   const pieces: Uint8Array[] = [];
   for (let at = 0; at < messages.length; at += LINES_PER_PIECE)

@@ -1,5 +1,5 @@
-// Offers an export in a pool as ordinary files: first the folders with the attachments, and then the history file,
-// which refers to those folders.
+// Sends a WhatsApp export to a pool as ordinary files: first the folders with the attachments, and then the history
+// file, which has the messages and refers to those folders.
 
 import { utf8 } from '@rockpool/protocol';
 import { decodeText } from '@rockpool/protocol/decode-text';
@@ -25,8 +25,8 @@ import { renamer } from './renaming.ts';
 const TITLE_BYTES_MAX = 200;
 
 /**
- * Throws `ImportRefused` unless the person owns the pool and the pool has no time limit. A time limit would count from
- * the day of the import, and so keep messages that it should delete.
+ * Throws `ImportRefused` unless the person owns the pool and the pool keeps messages for ever. A retention time would
+ * count from the day of the import, so old messages would stay longer than it allows.
  */
 export function checkPool(pool: Pick<PoolView, 'role'> & { readonly keptDays: number }): void {
   if (pool.role !== 'owner') throw new ImportRefused('notOwner');
@@ -97,7 +97,7 @@ export async function importChat(
   const reader = new ExportReader();
   const offers: FileOffer[] = [];
   let bytes = 0;
-  /** The real cause of a failed read is kept here, because an offer reports every failed read as a changed file. */
+  /** Remembers why a read failed, because `task.offer` reports every failed read as "the file has changed". */
   let failure: unknown;
   const read = async (file: ArchivedFile, offset: number, length: number) => {
     try {

@@ -20,7 +20,10 @@ export const fileName = (written: string) => withoutDirectionMarks(written).norm
 type Content = Omit<ImportedMessage, 'time' | 'author'>;
 type HasFile = (name: string) => boolean;
 
-/** Each parser returns undefined for a notice. `isFile` is true if the direction mark precedes the message's header. */
+/**
+ * Each parser returns undefined for a notice from WhatsApp itself. `isFile` is true if the line starts with a direction
+ * mark, which is how iOS flags an attachment.
+ */
 export const CONTENT_OF: Record<
   'android' | 'ios' | 'web',
   (body: string, hasFile: HasFile, isFile: boolean, mark: string) => Content | undefined
@@ -28,7 +31,8 @@ export const CONTENT_OF: Record<
   ios(body, hasFile, isFile, mark) {
     const at = body.search(mark === MARK ? /\u200e<[^<>:：\n]+>$/ : /\u200f<[^<>:：\n]+>$/);
     const head = body.slice(0, Math.max(at, 0));
-    // An attachment has one marker of its own, which in older exports looks like the marker of an edit.
+    // A trailing `<…>` marks an edit. But older exports end an attachment in the same way, so there it means an edit
+    // only if another marker comes before it.
     const isEdited = isFile
       ? head.includes(mark)
       : withoutDirectionMarks(head) !== '' && !hasFile(fileName(head));
@@ -45,8 +49,8 @@ export const CONTENT_OF: Record<
   web: (body, hasFile) => (DELETED.test(body) ? undefined : webMessage(body, hasFile)),
 };
 
-// Only iOS marks deleted and edited messages, so for the other apps the wording must be known. In other languages the
-// wording stays ordinary text.
+// Only iOS flags deleted and edited messages with a direction mark. For Android and the web they are recognised by
+// their wording. In a language that is not listed here, that wording is imported as ordinary text.
 const DELETED = new RegExp(
   `^(?:${[
     'This message was deleted|You deleted this message',
@@ -94,7 +98,8 @@ function iosMessage(
   if (isFile && last !== '')
     return { text: withoutDirectionMarks(body.slice(0, markAt)), lacksFile: last };
   if (!body.startsWith(mark)) return { text: body };
-  // A marked text is a notice unless it has a URL, as locations do, or several lines, as polls and events do.
+  // A text that starts with the direction mark is a notice, unless it has a URL, as locations do, or several lines, as
+  // polls and events do.
   return /https:\/\/|\n/.test(body) ? { text: withoutDirectionMarks(body) } : undefined;
 }
 

@@ -54,8 +54,8 @@ export function withoutMonthName(text: string): { text: string; month: string } 
 }
 
 /**
- * The language that knows most of the names takes precedence, because "listopada" is October in Croatian and November
- * in Polish.
+ * Maps month names to numbers. A name can be ambiguous: "listopada" is October in Croatian and November in Polish. So
+ * the language that has most of the export's `names` takes precedence.
  */
 export function monthsFor(names: ReadonlySet<string>): Months {
   if (names.size === 0) return new Map();

@@ -80,8 +80,8 @@ function byName(files: readonly ArchivedFile[]): ReadonlyMap<string, ArchivedFil
 }
 
 /**
- * Returns the text files that may be the chat, likeliest first. Android names the chat in the phone's language, and a
- * smaller export beside the chat is probably an attachment.
+ * Returns the text files that may be the chat, likeliest first. The name is not certain, because Android translates it.
+ * Larger files come first, because a smaller export beside the chat is probably just an attachment.
  */
 function candidatesAmong(files: readonly ArchivedFile[]): readonly ArchivedFile[] {
   const own = files.some((it) => it.path === 'chat.md') ? 'chat.txt' : '_chat.txt';
@@ -100,8 +100,8 @@ async function readChat(
   onProgress: (bytes: number, size: number) => void,
 ): Promise<ReadChat | undefined> {
   const head = await reader.read(text, 0, SLICE_BYTES);
-  // The file's beginning shows whether it is a chat at all. The digits of the dates suffice, even if the encoding is
-  // unknown.
+  // The file's beginning is enough to tell whether it is a chat. That works even if the encoding is unknown, because
+  // only the digits of the dates are needed.
   const beginning =
     decodeText(head, { isCut: true }) ?? new TextDecoder().decode(head).replace(/[\0\ufffd]/g, '');
   if (chatIn(beginning, media) === undefined) return undefined;

@@ -60,8 +60,8 @@ export function renamer(
 }
 
 /**
- * Only full names are also replaced in lower case, in upper case and with a final s, because a single name such as
- * "Mark" is an ordinary word in those forms.
+ * Returns a full name in lower case, in upper case and with a final s. A one-word name gets no such variants, because
+ * they may be ordinary words, as with "Mark".
  */
 function otherForms([name, to]: readonly [string, string]): readonly (readonly [string, string])[] {
   if (!/\p{L}\s+\p{L}/u.test(name)) return [];

@@ -12,7 +12,7 @@ export interface Stamp {
   readonly suggestsDayFirst: boolean;
   /** The time has the format `HH:MM:SS`. */
   readonly clock: string;
-  /** The form summarises the format, which all stamps of one export share. */
+  /** Identifies the date and time format. It is the same for all timestamps of one export. */
   readonly form: string;
   readonly hasWords: boolean;
 }
@@ -80,8 +80,8 @@ function hourOfDay(hour: number, places: readonly string[]): number {
       if (name === 'am' || name === 'pm') return (hour % 12) + (name === 'pm' ? 12 : 0);
       const hours = timesOfDay().get(name);
       if (hours === undefined) continue;
-      // The nearer hour is chosen, because the phone's locale data may draw the borders of a time of day slightly
-      // differently.
+      // Of a.m. and p.m., the one nearer to the word's hours is chosen. An exact match is not required, because the
+      // phone may let "evening", for example, begin at a slightly different hour.
       const distance = (to: number) =>
         Math.min(...hours.map((it) => Math.min(Math.abs(it - to), 24 - Math.abs(it - to))));
       return (hour % 12) + (distance((hour % 12) + 12) < distance(hour % 12) ? 12 : 0);
@@ -144,8 +144,8 @@ export function dayOf(
 }
 
 /**
- * Thai and Taiwanese years can be recognised by their number, because since WhatsApp's launch no Gregorian year has had
- * such a number.
+ * Expands a two-digit year, and converts years of the Thai and Taiwanese calendars. The number alone shows the
+ * calendar, because their ranges do not overlap for the years since WhatsApp's launch.
  */
 function gregorianYear(year: number): number {
   if (year <= LAST_YEAR - 2000) return year + 2000;

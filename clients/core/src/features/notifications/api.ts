@@ -54,8 +54,8 @@ export const notifications = {
      */
     clockAheadMs: onDevice<() => Acted<number>>(),
     /**
-     * Resolves to whether a push service has told any node that this endpoint has ended. Nodes that do not answer are
-     * disregarded.
+     * Resolves to whether a push service has told any node that the subscription with this endpoint no longer exists.
+     * Nodes that do not answer are disregarded.
      */
     hasPushEnded: onDevice<(endpoint: string) => Acted<boolean>>(),
     /**

@@ -1,5 +1,5 @@
-// [CHAT-11] Finds push targets in a shared pool for those browsers of a chat's partner that have not yet written their
-// subscription to the chat.
+// [CHAT-11] In a new private chat, the partner's browsers have not published their push subscriptions yet. Looks those
+// up in other pools that both people are in.
 
 import { toHex } from '@rockpool/protocol';
 import type { FeatureContext } from '../../engine/context.ts';
@@ -16,7 +16,7 @@ export interface Borrowed {
   readonly isBehind: boolean;
 }
 
-/** Returns the partner's id in hex if the pool is a chat in which the partner, or one of their devices, has not appeared yet. */
+/** Returns a chat partner's id (in hex) if they have not joined, or one of their devices has written nothing yet. */
 export function unheardPartner({ authors, members, rules, programs, userId, deps }: OpenPool) {
   if (members.invitee !== undefined)
     return rules.current.history === 'all' ? toHex(members.invitee.entry.user[1]) : undefined;
@@ -55,8 +55,8 @@ export function borrowTargets(
       for (const [key, target] of records ? targetsIn(openPool, records) : []) {
         const { member, wishes, deviceId } = target;
         const hasTold = !chat.openPool.members.invitee && chat.records.of(deviceId);
-        // The newest notification settings (`wishes`) are used, because they have the most complete list of blocked
-        // people.
+        // If several pools know the browser, the one with the newest notification settings is used, because it has the
+        // most complete list of blocked people.
         const isNewest = wishes.version > (targets.get(key)?.wishes.version ?? -1);
         if (member.userId === partner && !hasTold && isNewest)
           targets.set(key, { ...target, wishes: { ...wishes, level } });

@@ -30,7 +30,7 @@ type About = {
 /** Reads each record and encodes each payload only once for all pushes of one round. */
 export class CarriedRecords {
   readonly #openPool: OpenPool;
-  /** The keys of `#read` and `#groups` are entry ids. */
+  /** This cache and the next are keyed by entry id. */
   readonly #read = new Map<string, Promise<readonly StoredRecord[]>>();
   readonly #groups = new Map<string, Promise<readonly Group[]>>();
   /** Each payload is keyed by all the inputs from which it was made. */
@@ -42,9 +42,9 @@ export class CarriedRecords {
   }
 
   /**
-   * Builds the push for `device` (an id in hex): the message, then as many of the retractions and earlier messages that
-   * the device has not confirmed as fit. A push service keeps only a pool's newest push, so earlier pushes may never
-   * arrive.
+   * Builds the push for `device` (an id in hex). After the message, the remaining space is filled with retractions and
+   * earlier messages that the device has not confirmed. Their own pushes may never arrive, because a push service keeps
+   * only a pool's newest push.
    */
   async payloadFor(device: string, entry: Message, about: About): Promise<Bytes | undefined> {
     const { entries, keeping } = this.#openPool;
@@ -52,14 +52,14 @@ export class CarriedRecords {
     const groups: Group[] = [];
     for (const all of await memoized(this.#groups, entry.id, () => this.#groupsOf(entry))) {
       const sent = await keeping.sentTo(device, groups.length === 0 ? all : all.filter(isLacking));
-      // A message without its relations would mislead, so each group is sent whole or not at all.
+      // A message is sent with all its relations or not at all, because it could mislead without its latest edit.
       groups.push(sent.some(({ wire }) => wire.body === undefined) ? [] : sent);
     }
     const content = JSON.stringify([entry.id, about, groups.map((it) => it.map(positionOf))]);
     return memoized(this.#payloads, content, () => encodeWithFittingGroups(entry, about, groups));
   }
 
-  /** The first group has the records of the message itself. */
+  /** Lists the records that the push could carry, grouped by message or retraction. `entry` itself comes first. */
   async #groupsOf(entry: Message): Promise<readonly Group[]> {
     const earlier = this.#ownMessages()
       .filter((it) => it.id !== entry.id && it.whisperTo === undefined)
@@ -121,8 +121,8 @@ function encodeWithFittingGroups(
   groups: readonly Group[],
 ): Bytes | undefined {
   const { text, ...withoutText } = about.message;
-  // The push's own text can be dropped only if the record has the same text. A folder's record has the name of its
-  // archive instead, and a photo's record has no caption.
+  // To save space, the notification's text is left out if the carried record has the same text. That is not so for a
+  // folder, whose record has the archive's name, or for a photo, whose record lacks the caption.
   const hasText = entry.kind === 'text' || (entry.name === text && withoutText.kind === 'file');
   let push: PushWithRecords = { ...about, records: [] };
   for (const [at, group] of groups.entries()) {

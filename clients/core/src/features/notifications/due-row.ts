@@ -1,4 +1,4 @@
-// [PUSH-4] Stores a row that lets the next start find the messages whose pushes no node has accepted.
+// [PUSH-4] Stores a marker while a pool has pushes that no node has accepted, so that they can be sent after a restart.
 
 import { decodeCbor, encodeCbor, map, oneOf, uint } from '@rockpool/protocol';
 import { rowKeys } from '../../base/store/row-keys.ts';
@@ -29,7 +29,7 @@ export class DueRow {
     return read?.ok ? read.value.sinceMs : undefined;
   }
 
-  /** Rows are written in order, so the due row is stored no later than any message that is written after this call. */
+  /** The write need not be awaited: writes are ordered, so the marker is stored no later than any following message. */
   store(): void {
     if (this.#isStored) return;
     this.#isStored = true;

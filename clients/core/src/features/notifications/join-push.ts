@@ -1,6 +1,5 @@
-// [PUSH-12] Uploads a push for this device to a node while the person has an open invite, for the node to send when
-// somebody joins. The newcomer could not send that push, because only members supply the records with the members'
-// subscriptions.
+// [PUSH-12] While the person has an open invite, leaves a push with a node, which sends it to this device when somebody
+// joins. The newcomer cannot send it, because they learn the push subscriptions only from members, who may be offline.
 
 import { peekPoolStatement, toHex } from '@rockpool/protocol';
 import { JOIN_HOLD_MAX_MS } from '@rockpool/protocol/push';

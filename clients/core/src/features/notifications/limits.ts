@@ -9,7 +9,7 @@ export const PUSH_PAUSE_MS = 10_000;
 export const CALL_PUSH_PAUSE_MS = 2_000;
 /** Editing or deleting a message that is older than this sends no push. */
 export const PUSH_REVISED_AGE_MAX_MS = 15 * 60_000;
-/** A push counts at most this many messages. */
+/** The number of new messages that a push reports is capped at this value. */
 export const PUSH_COUNTED_MESSAGES_MAX = 99;
 /** Changes to a person's notification settings within this time are combined into one `push` record. */
 export const PUSH_UPDATE_DELAY_MS = 500;
@@ -23,5 +23,5 @@ export const PUSH_EARLIER_MESSAGES_MAX = 8;
 export const PUSH_RETRACTIONS_LOOKBACK_RECORDS = 32;
 /** A push carries at most this many retractions, so that space remains for messages. */
 export const PUSH_RETRACTIONS_MAX = 2;
-/** A new device that cannot decrypt anything asks this many browsers in each pool for help. One answer is enough. */
+/** A new device that lacks a pool's keys asks this many members' browsers, by push, to come online. One is enough. */
 export const HELPING_BROWSERS_MAX = 4;

@@ -21,11 +21,11 @@ import { prepareKeys } from './push-keys.ts';
 import { type NotifiedPool, notifyLevelOf, PushRecords, quietHoursOf } from './push-records.ts';
 import { PushSender } from './push-sender.ts';
 
-/** A `push` record repeats these sections of the shared values. */
+/** A `push` record includes the settings in these sections of the shared values, so it is updated when they change. */
 const WISHES = ['notify', 'quiet', 'ignored'];
 
 const NOTIFY = relationKind('notify', { read: () => true, countsUnconfirmed: true });
-/** [PUSH-19] */
+/** [PUSH-19] Flags the messages in "My devices" that should notify the person, such as those sent by a program. */
 const OWN_POOL_AGGREGATOR: Aggregator = {
   relations: [NOTIFY],
   fields: ['notifiesMe'],
@@ -103,7 +103,7 @@ export function start(
       if (WISHES.includes(section)) own.updateSoon();
       if (section === 'quiet') for (const id of engine.pools.keys()) engine.sleep.outdate(id);
     },
-    // A command may end right after its message, so the engine waits for the last push.
+    // A CLI command may exit right after sending a message, so stopping waits for the pending pushes.
     stop: () => Promise.all([...senders.values()].map((sender) => sender.scope.close())),
   };
 }

@@ -67,7 +67,7 @@ export class NotifyClient {
     return undefined;
   }
 
-  /** [PUSH-18] Asks every node, because a node knows only the answers to the pushes that it has sent itself. */
+  /** [PUSH-18] Asks every node, because a push service reports a dead endpoint only to the node that pushed to it. */
   async hasEnded(endpoint: string): Promise<boolean> {
     const { pools, session } = this.#engine;
     const pool = [...pools.values()].find((it) => it.isMember);

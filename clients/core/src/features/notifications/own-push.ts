@@ -40,8 +40,8 @@ export class OwnPush {
   readonly #queue: SerialQueue;
   #timer: { readonly dueMs: number; cancel(): void } | undefined;
   /**
-   * For each open pool, the map has a digest of the subscription and the servers' key against which the pool's `push`
-   * record was last checked.
+   * For each open pool, the map has a digest of the subscription and the servers' key as they were when the pool's
+   * `push` record was last checked. A sleeping pool is woken if that digest is out of date.
    */
   readonly #bases = new WeakMap<OpenPool, string | undefined>();
   #updates = 0;
@@ -79,8 +79,8 @@ export class OwnPush {
   /** Call this method when the pools or the person's notification settings have changed, and when a node is reached. */
   updateSoon(delayMs = PUSH_UPDATE_DELAY_MS): void {
     const dueMs = this.#scope.nowMs() + delayMs;
-    // An earlier timer is kept, because blocking a person wakes all pools, and their calls must not keep postponing the
-    // records.
+    // An earlier deadline is never postponed. Blocking a person wakes all pools, each of which calls this method, and
+    // that must not keep delaying the update.
     if (this.#timer !== undefined && this.#timer.dueMs <= dueMs) return;
     this.#timer?.cancel();
     this.#timer = { dueMs, cancel: this.#scope.after(delayMs, () => this.hurry()) };
@@ -131,16 +131,16 @@ export class OwnPush {
   }
 
   /**
-   * Returns whether to write a `push` record. A device without a subscription writes the record if another of the
-   * person's devices has a subscription.
+   * Returns whether to write a `push` record. The record also has the person's notification settings, so a device
+   * without a subscription writes one too if another of the person's devices has a subscription.
    */
   #needsPushRecord(openPool: OpenPool, { user, device }: Account): boolean {
     if (!openPool.isMember || openPool.isSendingPaused) return false;
     const hasTarget = (id: string) => this.#recordsOf(openPool)?.of(id)?.target !== undefined;
     if (typeof this.#subscription === 'object') return true;
     const devices = [...(openPool.members.all().get(toHex(user[1]))?.devices.keys() ?? [])];
-    // [PUSH-13] A record written with this device's former keys still applies, and a new record without a target would
-    // cancel it.
+    // [PUSH-13] A subscription that this device published under its former keys still applies. A new record without a
+    // subscription would cancel it, so none is written while the subscription is unknown.
     const isOwn = (id: string) => openPool.members.newestId(id) === toHex(device);
     const newest = devices.findLast((id) => isOwn(id) && this.#recordsOf(openPool)?.of(id));
     if (newest !== undefined && hasTarget(newest)) return this.#subscription === undefined;
@@ -190,8 +190,8 @@ export class OwnPush {
 }
 
 /**
- * [CON-13] Returns the silenced members, whose pushes this person does not want. The list is empty for an owner,
- * because silenced members may still whisper to owners.
+ * [CON-13] Returns the members whom an owner has barred from writing, so that their pushes are dropped. The list is
+ * empty for an owner, because those members may still whisper to owners.
  */
 export function silencedFor({ rules, members, isOwner }: OpenPool): readonly string[] {
   const isMember = (id: string) => members.all().get(id)?.entry.role === 'member';

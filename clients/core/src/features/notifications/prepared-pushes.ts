@@ -1,5 +1,5 @@
-// [PER-14] Encrypts pushes in advance for a future device of the same person. That device may be unable to decrypt
-// anything, and would then know no subscription to push to.
+// [PER-14] Prepares encrypted pushes to other members, for a future device of this person to send. A new device may not
+// be able to decrypt the pool's records yet, and so would not know the members' push subscriptions.
 
 import { type Bytes, POOL_NAME_BYTES_MAX, toHex } from '@rockpool/protocol';
 import { encodePush, type Push } from '@rockpool/protocol/push';
@@ -30,9 +30,9 @@ export function hasHeardNobody(openPool: OpenPool): boolean {
 }
 
 /**
- * The result's `basis` has all inputs of the pushes, so that they are made again only after a change. Returns undefined
- * while this device knows no subscription in the pool, because it may then know less than the device that prepared the
- * last pushes.
+ * Plans the pushes to prepare. `basis` lists all their inputs, so that the caller runs `make` only after a change.
+ * Returns undefined if this device knows no subscription in the pool: pushes that a better informed device has prepared
+ * should then not be replaced.
  */
 export function planPushes(openPool: OpenPool, says: Saying, countMax: number) {
   const records = pushRecordsOf.get(openPool);
@@ -40,7 +40,7 @@ export function planPushes(openPool: OpenPool, says: Saying, countMax: number) {
   if (known.length === 0) return undefined;
   const isAsked = ({ isExpired, wishes: { level = 'all' } }: Target) =>
     !isExpired && (says === 'written' ? level === 'all' : level !== 'none');
-  // Owners come first, because an owner is never a late member and so can supply all wrapped keys.
+  // Owners are asked first, because they can supply all keys. A member who joined later may lack the older ones.
   const rank = ({ member }: Target) => Number(member.role !== 'owner');
   const targets = known
     .filter(isAsked)

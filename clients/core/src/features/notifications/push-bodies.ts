@@ -52,8 +52,8 @@ export async function payloadFor(
     : summaryOf(entry, openPool.entries.newest());
   const author = authorOfPush(openPool, entry.author);
   const says = isDeleted ? undefined : sayingOf(entry);
-  // A request to join a pool is not shown under its author's name, because the notification would then open the chat
-  // with the author.
+  // Whispers are titled with their author's name, except for a request to join a new pool: with that title, tapping the
+  // notification would open the private chat with the author.
   const isPrivate = (entry.whisperTo !== undefined && says !== 'anew') || isChat(openPool);
   const hasCaption = entryId !== entry.id;
   const message: PushPayload = {
@@ -109,7 +109,7 @@ function saying(says: keyof typeof SAYINGS, about: Omit<PushPayload, 'text'>): B
   return encodePush({ message: { ...about, text: SAYINGS[says] }, says });
 }
 
-/** [PUSH-17] */
+/** [PUSH-17] Builds the push that tells a member that they have been made an owner. */
 export function payloadForOwner(openPool: OpenPool, { isExpired }: Target): Bytes {
   if (isExpired) return WITHOUT_CONTENT;
   const poolName = truncate(openPool.view().name, POOL_NAME_BYTES_MAX);

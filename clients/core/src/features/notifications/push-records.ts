@@ -48,8 +48,8 @@ export function pushRecordIn(record: StoredRecord): readonly [string, PushRecord
 }
 
 /**
- * Among the records of one person's devices, returns the record with the newest settings that the nodes of `record` can
- * decrypt.
+ * Returns the record with the newest notification settings among `all`, the records of one person's devices. Settings
+ * are encrypted for the nodes, so only records with the same `service` key as `record` count.
  */
 export function newestWishes(record: PushRecord, all: readonly PushRecord[]): PushRecord {
   return all
@@ -76,8 +76,8 @@ export function chosenVersionOf({ values: { shared }, id }: OpenPool): number {
 }
 
 /**
- * Returns the newest version among the pool's level, the quiet hours and the ignored people of all pools, because a
- * block applies in every pool.
+ * Returns the newest version among the pool's notification level, the quiet hours and the ignored people. Those of all
+ * pools count, because blocking a person applies in every pool.
  */
 export function wishesVersionOf({ values: { shared }, id }: OpenPool): number {
   return Math.max(

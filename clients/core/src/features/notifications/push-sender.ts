@@ -60,25 +60,27 @@ interface Due {
   /** The messages are sorted oldest first, and stay listed while a node delays their push. */
   messages: readonly UnpushedMessage[];
   held?: Plan | undefined;
-  /** The delayed push was made for this target. Only a request for the target's pool can replace or cancel that push. */
+  /** The node delays the push `held` for this target. Only a request for the target's pool can replace or cancel it. */
   heldFor?: Target;
-  /** A request that got no answer may still have reached the node, which would then have a different push than `held`. */
+  /** The last request got no response. It may still have reached the node, whose push would then differ from `held`. */
   isUnanswered?: boolean;
   pushedMs: number;
-  /** The field has a message as it was before an edit or deletion that may have come too late to replace the message's push. */
+  /**
+   * A message as it was before its edit or deletion. If the node still sends this version, another push corrects it.
+   */
   revised?: Message | undefined;
   /** A push has made the browser ring for the call with this entry id. */
   ringing?: Id | undefined;
 }
 
-/** A step without a plan cancels the delayed push. */
+/** Tells a node which push to send to one browser. Without a `plan`, it cancels the push that the node is delaying. */
 interface Step {
   readonly target: Target;
   readonly due: Due;
   readonly plan: Plan | undefined;
 }
 
-/** Sends the pushes of one pool. The sender outlives the pool's instance, which is replaced when the device gets new keys. */
+/** Sends the pushes of one pool. It outlives the `OpenPool`, which is replaced when the device gets new keys. */
 export class PushSender {
   /** The sender needs its own scope, because the open pool's scope closes when the device gets new keys. */
   readonly scope: OwnScope;
@@ -91,27 +93,24 @@ export class PushSender {
   /** The map's keys are the target keys from `targetsIn`. */
   readonly #due = new Map<string, Due>();
   /**
-   * These messages were written while the mailbox or the backup may have had newer subscriptions and levels. Each maps
-   * to the keys of the targets already handled.
+   * These messages were written before this device had read the mailbox and the backup, which may reveal more browsers
+   * to notify. Each maps to the keys of the targets already handled.
    */
   readonly #early = new Map<Id, Set<string>>();
   readonly #gone = new WeakSet<Target['record']>();
   readonly #borrow: (chat: NotifiedPool) => Promise<Borrowed>;
   #borrowed: Targets = new Map();
   /**
-   * These messages wait until a shared pool has been opened and read. Each maps to the keys of the targets for which it
-   * is already due.
+   * These messages wait for their recipients' subscriptions, which come from another pool that must first be opened and
+   * read. Each maps to the keys of the targets already handled.
    */
   readonly #unborrowed = new Map<Id, Set<string>>();
   #pool: NotifiedPool;
-  /** Counts the messages that are being written, plus one until the due row has been read. */
+  /** Counts the messages that are being written, plus one until `#resume` has restored the last run's unsent pushes. */
   #unfinished = 1;
   #hasOpened = false;
   readonly #rounds: SerialQueue;
-  /**
-   * The field is set while a round is queued. `keys` resolves to the servers' keys, and is undefined while this device
-   * is offline.
-   */
+  /** Set while a run of `#round` is queued. `keys` resolves to the servers' keys, and is undefined while offline. */
   #queued: { keys: Promise<ServerKeys | undefined> | undefined } | undefined;
   #failures = 0;
   #cancelRound: (() => void) | undefined;
@@ -205,7 +204,7 @@ export class PushSender {
     const isRecent = deps.session.nowMs() - entry.timeMs < PUSH_REVISED_AGE_MAX_MS;
     if (!entry.mine || entry.kind !== 'text' || entry.ring || !isNewest || !isRecent) return;
     if (this.#isSilent(entry)) return;
-    // A push that the node has not sent yet needs no follow-up, because it is replaced or cancelled anyway.
+    // No second push is needed where the node has not sent the first yet, because that one is replaced or cancelled.
     const unsent = new Set<string>();
     for (const [key, due] of this.#due) {
       if (due.held && due.held.atMs <= this.#nowMs()) onPushed(due, due.held);
@@ -231,7 +230,7 @@ export class PushSender {
     if (this.#failures === 0) this.tryNow();
   }
 
-  /** Called when any pool changes, because a shared pool may have finished reading its mailbox or backup. */
+  /** Called when any pool changes, because that pool may have loaded the subscriptions that messages here wait for. */
   onPoolChanged(): void {
     if (this.#unborrowed.size > 0) this.onPublished();
   }
@@ -253,7 +252,7 @@ export class PushSender {
     });
   }
 
-  /** [PUSH-19] */
+  /** [PUSH-19] A message in "My devices" is pushed only if its sender has asked for that. */
   #isSilent(entry: Message): boolean {
     return this.#pool.openPool.isOwn && !entry.notifiesMe;
   }
@@ -281,7 +280,7 @@ export class PushSender {
     this.#makeDue(entry, known, { count: entryId === entry.id ? 1 : 0 });
   }
 
-  /** [CHAT-11] */
+  /** [CHAT-11] Schedules the pushes to recipients whose subscriptions are not in this pool's records. */
   async #addBorrowed(): Promise<void> {
     const { targets, isBehind } = await this.#borrow(this.#pool);
     this.#borrowed = targets;
@@ -310,8 +309,8 @@ export class PushSender {
         : entry.timeMs >= (openPool.keeping.hiddenBeforeMs(member.userId) ?? 0);
       const level = entry.addsTo ? 'all' : (wishes.level ?? defaultNotifyLevel());
       if (!mayRead || !isWantedBy(level, entry, member) || known.has(key)) continue;
-      // An expired device is tracked separately, because its push has no content and this device may soon learn that
-      // the person has signed in again.
+      // A push to an expired device has no content, so it is tracked under another key. The full push can then still
+      // follow if this device learns that the person has signed in again.
       if (isExpired && known.has(`${key}/expired`)) continue;
       known.add(isExpired ? `${key}/expired` : key);
       const due = this.#due.get(key) ?? { messages: [], pushedMs: 0 };
@@ -323,8 +322,8 @@ export class PushSender {
   }
 
   /**
-   * [PUSH-15] Adds the early messages for newly known targets. This also runs before a newer message or an edit is
-   * added, because a browser shows the last push that it gets.
+   * [PUSH-15] Schedules the messages in `#sentWhileBehind` for browsers that have become known since. This also runs
+   * before a newer message or an edit is added, because a browser shows the last push that it gets.
    */
   #addEarlyAgain(): void {
     for (const [entryId, known] of this.#early) {
@@ -435,8 +434,8 @@ export class PushSender {
   }
 
   /**
-   * A confirmation from a page that is away does not count, because the page may be stopped between confirming a
-   * message and showing it.
+   * Returns whether the target has confirmed receiving the message. A page in the background does not count, because
+   * it may be suspended before it shows the message.
    */
   #isShown({ deviceId }: Target, { entryId }: UnpushedMessage): boolean {
     const { away, entries } = this.#pool.openPool;

@@ -10,13 +10,13 @@ import type { PushRecord, PushRecords } from './push-records.ts';
 import { newestWishes } from './push-records.ts';
 
 export interface Target {
-  /** This pool has `record`. A node can decrypt the address only in a request for this pool. */
+  /** `record` is from this pool. A node can decrypt the record's push address only in a request for this pool. */
   readonly pool: Ref;
-  /** The writer is the device under the id with which it wrote `record`. A node can decrypt the address only for that id. */
+  /** The device, with the id that it had when it wrote `record`. A node needs that id to decrypt the push address. */
   readonly writer: PoolDevice;
   readonly record: Pick<PushRecord, 'target'>;
   readonly wishes: Pick<PushRecord, 'version' | 'level' | 'rules'>;
-  /** [PER-14] If this device knows no subscription of the target, this prepared push is the only push that it can send. */
+  /** [PER-14] A fixed push, encrypted in advance. It is sent if this device does not know the target's subscription. */
   readonly prepared?: Push;
   readonly member: MemberView;
   /** This is the device's newest id (in hex), after all key renewals. */

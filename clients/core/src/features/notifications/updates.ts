@@ -20,17 +20,17 @@ import { isReminderText } from '../events/event-line.ts';
  * for its tray.
  */
 export const NOTIFICATION_CHOICES = {
-  /** The value is `on` or `off`, and is missing until the person has answered the offer to be notified. */
+  /** Whether to notify: `on` or `off`. It is missing until the person has accepted or declined notifications. */
   choice: 'rockpool.notifications',
-  /** The value is `on` or `off`, and applies while an agent has no window. */
+  /** Whether an agent notifies while it has no window: `on` or `off`. */
   closed: 'rockpool.notifications.closed',
-  /** The value is `hidden` or `shown`. */
+  /** Whether a notification includes the message's text: `hidden` or `shown`. */
   text: 'rockpool.notifications.text',
 } as const;
 
 /** Smaller files download so fast that they get no notification. */
 const TOLD_DOWNLOAD_BYTES_MIN = 5_000_000;
-/** A file that arrives more than this long after a part of an album is not assumed to be the album's next part. */
+/** A file that is sent within this time after a file of an incomplete album is assumed to belong to that album. */
 const ALBUM_PAUSE_MAX_MS = 60_000;
 const DAY_MS = 24 * 3600 * 1000;
 
@@ -60,8 +60,8 @@ export function isWantedBy(
 }
 
 /**
- * [PUSH-14] Returns whether the entry gets a notification of its own. An album's later files do not, and neither does
- * the invite to a private chat, which the chat's first message follows.
+ * [PUSH-14] Returns whether the entry gets a notification of its own. In an album only the first file does. The invite
+ * to a private chat does not, because the chat's first message follows it.
  */
 export function hasOwnNotification(
   entry: TextEntry | FileEntry,
@@ -129,8 +129,8 @@ export function unreadCount({ pools, ownPool }: ClientView, albumKey?: AlbumKey)
 }
 
 /**
- * The function returns the same key for all files of an album. The web page passes its own function, because it knows
- * which files it cannot show as part of an album.
+ * Returns the same key for all files of an album. The web page supplies its own, because only it knows which files it
+ * shows outside their album.
  */
 type AlbumKey = (file: FileEntry) => string | undefined;
 
@@ -193,7 +193,7 @@ export class UpdateWatcher {
   }
 }
 
-/** Returns the ids of the entries that were retracted or turned out to be unpermitted, which no notification may keep showing. */
+/** Returns the ids of the messages that were deleted or that the pool's rules forbid. Their notifications must go. */
 export function withdrawnIds({ entries, late = [] }: PoolView): Id[] {
   return [...late, ...entries]
     .filter((entry) => entry.kind === 'retracted' || (isMessage(entry) && entry.isUnpermitted))
@@ -240,8 +240,8 @@ function newestWanted(before: PoolView, pool: PoolView, fromMs: number, me: Pers
     const earlier = known.get(entry.id);
     const call = callUpdate(pool, entry);
     if (entry.ring) return call !== undefined && call !== callUpdate(before, earlier);
-    // A known text can become wanted later, because a mention is a record of its own and may arrive after the text. An
-    // edit causes no notification.
+    // A text that has arrived before may still cause a notification, because a mention is a separate record and can
+    // arrive later. An edit causes no notification.
     const isEdited = entry.kind === 'text' && entry.versions !== undefined;
     const isNew = earlier === undefined || (!isEdited && isMessage(earlier) && !isTold(earlier));
     return isNew && hasOwnNotification(entry, pool.entries);

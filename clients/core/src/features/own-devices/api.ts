@@ -23,13 +23,13 @@ declare module '../../view/account.ts' {
     readonly firstSync?: FirstSync;
     /** The field is true while this device is new in the account and the servers have not yet listed the person's pools. */
     readonly isReadingPools?: boolean;
-    /** The warning is set while a copy of this agent runs with the same keys. */
+    /** The warning is set while another agent runs with this device's keys, as after copying its data directory. */
     readonly copyWarning?: string;
   }
   interface OwnDeviceView {
     /**
-     * The device was last online at this time. The field is set only for an offline device that one of the person's
-     * devices has met or has a message from.
+     * The device was last online at this time. The field is set only while the device is offline, and only if another
+     * of the person's devices has connected to it or has a message from it.
      */
     readonly lastSeenMs?: number;
   }
@@ -53,13 +53,10 @@ declare module '../../view/entries.ts' {
 
 /** Describes what this device knows of the clipboard that the person's devices share. */
 export interface Clipboard {
-  /**
-   * The text is exactly what was copied last. The field is omitted if there is no copy, or the copy was deleted or has
-   * not arrived.
-   */
+  /** The exact text that was copied last. It is omitted if there is none, or if it was deleted or has not arrived. */
   readonly text?: string;
   /**
-   * Says why there may be a newer copy. `behind`: this device has not read everything that the servers and the online
+   * Says why `text` may be out of date. `behind`: this device has not read everything that the servers and the online
    * devices have. `unheard`: a device is offline, and no mailbox keeps what it has written.
    */
   readonly doubt?: 'behind' | 'unheard';
@@ -85,7 +82,7 @@ export const ownDevices = {
   name: 'own-devices',
   errors: ERRORS,
   actions: {
-    /** Writes a text unchanged to "My devices", and deletes the earlier copies. `poolId` must be the id of "My devices". */
+    /** Puts a text on the shared clipboard unchanged, and deletes earlier ones. `poolId` is the id of "My devices". */
     copyText: inPool<(poolId: Id, text: string) => Acted<{ readonly entryId: Id }>>(),
     /** Reads the shared clipboard, after checking the mailbox for a few seconds at most. */
     readClipboard: inPool<(poolId: Id) => Acted<Clipboard>>({ isLocal: true }),

@@ -101,8 +101,8 @@ export class SharedClipboard {
   }
 
   /**
-   * Deletes this device's outdated copy, which another device could not delete if it copied a text without knowing of
-   * that copy.
+   * Deletes this device's clipboard text if there is a newer one. The device that copied the newer text normally
+   * deletes it, but may not have received it by then.
    */
   deleteOutdated(): void {
     const { members, deviceId } = this.#openPool;

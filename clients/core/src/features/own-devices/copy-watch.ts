@@ -14,12 +14,12 @@ export const COPY_WARNING = say('copyRuns');
 
 const FIRST_ROUND_MS = 3_000;
 /**
- * Nodes close a dead socket within this time. Until then the dead socket may count as the newest, if the nodes' clocks
- * differ.
+ * The checks are this far apart, because nodes close a dead socket within this time. Until then, if the nodes' clocks
+ * differ, the dead socket may count as the newest and get the signal.
  */
 const ROUND_MS = 30_000;
 const MISSES_MIN = 2;
-/** The warning ends after this many rounds without a sign of the copy. */
+/** The warning ends after this many checks that find no copy of this device. */
 const QUIET_ROUNDS = 3;
 const MARK_BYTES = 16;
 

@@ -1,6 +1,5 @@
 // Shares the unsent text of one pool among the person's devices. A draft travels only between those devices, whereas
-// the sent message travels through any member. So a device may have the message and not yet know that the draft has
-// ended.
+// the sent message travels through any member. So a device may receive the message while it still has the draft.
 
 import type { SchemaType } from '@rockpool/protocol';
 import { lines, MESSAGE_TEXT_BYTES_MAX, map, text, uint, utf8 } from '@rockpool/protocol';
@@ -15,7 +14,7 @@ import type { PoolView } from '../../view/pool.ts';
 type PoolForDrafts = Pick<OpenPool, 'values' | 'id' | 'deviceId'>;
 
 const ENTRY_ID_BYTES_MAX = 200;
-/** `after` is the version of the newest draft from another device that `device` knew. */
+/** `device` wrote the draft. `after` is the version of the last draft that it had received from another device. */
 const draftSchema = map({ text: lines(MESSAGE_TEXT_BYTES_MAX), device: text(64), after: uint() });
 /** `draft` is the version of the draft that replies to the entry `to`. */
 const replySchema = map({ to: text(ENTRY_ID_BYTES_MAX), draft: uint() });
@@ -52,7 +51,7 @@ export class Drafts {
     const draft = this.#read();
     if (!draft?.text || wasSent(draft.text, draft.version, entries)) return {};
     const reply = this.#values.get('draft', `${this.#pool}.reply`, replySchema);
-    // A stored reply may belong to an earlier text, because early releases stored a draft without updating the reply.
+    // The stored reply target may belong to an older draft, because early releases replace a draft without updating it.
     const isOfDraft = reply !== undefined && reply.draft === draft.version;
     return { draft: draft.text, ...(isOfDraft && { draftReplyTo: reply.to }) };
   }

@@ -17,8 +17,8 @@ const ROW_BYTES_MAX = 128 * 1024;
  */
 const rowSchema = map({ v: oneOf(1), done: array(text(64), POOLS_DONE_MAX) });
 /**
- * This item in `done` records that the backup was decrypted. It must be stored, because only the run that decrypted the
- * backup is told so.
+ * This item in the row's `done` list means that the account's data on the server was decrypted. It is stored, because
+ * the engine does not report that again after a restart.
  */
 const RESTORED = 'restored';
 
@@ -126,8 +126,8 @@ export class FirstSyncState {
     }
     if (isRestored) this.#done.add(RESTORED);
     for (const pool of this.#done.has(RESTORED) && !isLocked ? this.#deps.pools.values() : []) {
-      // A pool with a mailbox counts as done, because the next member to come online uploads what the mailbox lacks,
-      // and the conversation says so.
+      // A pool with a mailbox counts as synced, because the next member to come online uploads any missing messages.
+      // The pool's conversation shows a notice about that.
       if (pool.isOwn || pool.view().mailbox?.isOn) this.#done.add(pool.id);
     }
     if (this.#done.size > before) this.#setRunning(true);

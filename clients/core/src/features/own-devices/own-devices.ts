@@ -45,7 +45,7 @@ class OwnDevices implements DevicePluginOf<typeof ownDevices, OpenPool> {
   readonly #firstSync: FirstSyncState;
   readonly #copies: CopyWatch;
   readonly #sync: ValueSync;
-  /** The set has the ids (in hex) of the listed pools whose chains have been requested from the nodes. */
+  /** The ids (in hex) of the pools whose chains `#openListedPools` has requested from the nodes. */
   readonly #asked = new Set<string>();
   #isListDue = false;
   #cancelSeen: (() => void) | undefined;
@@ -97,8 +97,8 @@ class OwnDevices implements DevicePluginOf<typeof ownDevices, OpenPool> {
     const drafts = new Drafts(openPool);
     const clipboard = openPool.isOwn ? new SharedClipboard(this.#engine, openPool) : undefined;
     /**
-     * The entries that were last scanned are remembered, because each change of any pool publishes all pools, mostly
-     * with the same entries.
+     * These entries were last scanned for last-seen times. Remembering them saves most scans, because a change in any
+     * pool publishes the views of all pools.
      */
     let marked: PoolView['entries'] | undefined;
     openPool.events.on('valuesChanged', () => {
@@ -159,8 +159,8 @@ class OwnDevices implements DevicePluginOf<typeof ownDevices, OpenPool> {
   }
 
   /**
-   * A new device waits for the pools that its node names before it opens the listed pools, because the former are
-   * queued and open gradually.
+   * A new device first opens the pools that its node reports, because those are queued and open gradually. Only then
+   * does it open any others that the person's devices have listed in the shared values.
    */
   #openListedPoolsIfDue(): void {
     if (!this.#isListDue || this.#firstSync.isReadingPools) return;

@@ -1,4 +1,4 @@
-// Saves a draft that would otherwise be lost to "My devices".
+// Saves an overwritten draft as a message in "My devices", so that it is not lost.
 
 import type { FeatureContext } from '../../engine/context.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';

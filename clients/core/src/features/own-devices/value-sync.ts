@@ -26,7 +26,7 @@ export interface ValueSyncDeps {
 interface Outbox {
   /** For each section, the map has the keys that have not been sent yet. */
   readonly unsent: Map<string, Set<string>>;
-  /** If true, the peer is waiting for `valuesSent`. */
+  /** The peer has sent its digests, and waits for the `valuesSent` frame that follows the values it lacks. */
   isAnswering: boolean;
 }
 

@@ -57,7 +57,7 @@ function aggregate(openPool: PoolWithMessages, message: MessageWithRelations): A
   };
 }
 
-/** [CON-2] */
+/** [CON-2] Returns which owners support the message as important, and how many more must confirm it. */
 function importanceOf(
   { rules, authors }: PoolWithMessages,
   byOwners: readonly Relation[],

@@ -85,8 +85,8 @@ declare module '../../base/errors.ts' {
 export const failed = failuresOf(ERRORS);
 
 /**
- * This bound is far above the number of options that a poll may have, so that too many options fail with the poll's own
- * error.
+ * Bounds the lists that programs pass in. It is far above a poll's limit, so that too many options fail with
+ * POLL_INVALID instead of a generic error.
  */
 const GIVEN_MAX = 1_000;
 
@@ -99,7 +99,7 @@ export const polls = {
       [map({ question: anyText, options: array(anyText, GIVEN_MAX) }, { isMultiple: flag })],
       inPool<(poolId: Id, poll: NewPoll) => Acted<{ readonly entryId: Id }>>(),
     ),
-    /** Works like `createPoll`, for a client that repeats a call whose poll may not have been sent. */
+    /** Works like `createPoll`, but takes a `sendId`, so that a client can retry without sending the poll twice. */
     sendPoll:
       inPool<
         (poolId: Id, poll: NewPoll, options?: PollOptions) => Acted<{ readonly entryId: Id }>

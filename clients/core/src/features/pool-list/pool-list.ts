@@ -5,7 +5,7 @@ import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import type { DevicePluginOf } from '../../engine/feature.ts';
 import type { poolList } from './api.ts';
 
-/** [OWN-12] */
+/** [OWN-12] A pool without a stored value is neither pinned nor archived. */
 export function start(_: FeatureContext, { values }: SignIn): DevicePluginOf<typeof poolList> {
   return {
     pool: (openPool) => ({

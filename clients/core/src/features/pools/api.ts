@@ -28,16 +28,21 @@ declare module '../../view/account.ts' {
   interface Me {
     /** Lists the pools from which the person was removed, until `dismissRemoval`. The field is omitted if there are none. */
     readonly removedFrom?: readonly RemovalNotice[];
-    /** Lists the pools that the person has left, of which a client must keep nothing. The field is omitted if there are none. */
+    /**
+     * The person has left these pools, so a client must delete what it stores about them. Omitted if there are none.
+     */
     readonly leftPoolIds?: readonly Id[];
   }
 }
 
 declare module '../../view/pool.ts' {
   interface PoolView {
-    /** These names come from the invite link, and are present only while `hasInventedName` is set. */
+    /** The names of the pool and the inviter from the invite link. They are set until the pool's real name arrives. */
     readonly invitedAs?: InviteNames;
-    /** This person is the only owner of a pool that has grown, and has not declined to choose a second owner. */
+    /**
+     * The client should suggest a second owner: this person is the only one, the pool has at least
+     * SECOND_OWNER_FROM_MEMBERS members, and the person has not declined the suggestion.
+     */
     readonly asksForOwner?: true;
   }
 }
@@ -119,7 +124,7 @@ export const pools = {
       isNotForOwnPool: true,
       order: 'queued',
     }),
-    /** Lets an owner change the given rules. */
+    /** Lets an owner change the pool's settings, such as who may write. Those that are omitted stay as they are. */
     setRules: inPool<(poolId: Id, rules: Partial<Omit<PoolRules, 'silenced'>>) => Acted>(),
     /**
      * Makes this device delete the pool's messages and files after `days`, even if the pool keeps them longer. With 0,

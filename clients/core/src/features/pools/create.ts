@@ -32,7 +32,7 @@ import { failed, type InviteView } from './api.ts';
 
 const TRIES_MAX = 3;
 
-/** `naming` maps the pool's id to its name while the pool is open but the name has not been written yet. */
+/** Until the name's record is written, the name is in `naming` under the pool's id, so that the view can show it. */
 export async function createPool(
   engine: FeatureContext,
   name: string,
@@ -71,7 +71,7 @@ type Admitted =
   | { readonly userIds: readonly Id[] }
   | { readonly uses?: number | undefined; readonly days?: number | undefined };
 
-/** [CHAT-7] */
+/** [CHAT-7] Fails for a private chat, which no third person may join. */
 export async function createInvite(
   engine: FeatureContext,
   openPool: OpenPool,
@@ -143,8 +143,8 @@ function termsOf(admitted: Admitted) {
 }
 
 /**
- * The person's name is omitted if their alias in this pool is too long for a link. The usual name must not be used
- * instead, because it may be a secret.
+ * Returns the names of the pool and the inviter for an invite link. If the inviter's alias in this pool is too long,
+ * it is omitted. Their usual name is no substitute, because they may want to hide it in this pool.
  */
 function namesIn(openPool: OpenPool): Pick<InviteLink, 'name' | 'by'> {
   const [pool, me] = [openPool.view(), openPool.people.person(openPool.userId)];

@@ -1,4 +1,5 @@
-// Stores the names that an invite link carried until the pool's own name arrives, which can take days.
+// Stores the names of the pool and the inviter from an invite link. They are shown until the pool's real name arrives
+// from a member, which can take days.
 
 import {
   DISPLAY_NAME_BYTES_MAX,
@@ -39,7 +40,7 @@ class InvitedNames {
     this.#engine = engine;
   }
 
-  /** A row that is damaged or from a newer version counts as absent, so the pool then says that its name is not known. */
+  /** Skips rows that are damaged or from a newer version. Their pools are shown without the names from the link. */
   async load(): Promise<void> {
     for (const [key, row] of await this.#engine.platform.store.list(rowKeys.invitedAs)) {
       const decoded = decodeCbor(row, rowSchema, ROW_BYTES_MAX);

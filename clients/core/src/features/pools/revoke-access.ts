@@ -14,7 +14,10 @@ import { entryId } from '../../records/logs/entry-id.ts';
 import type { Id } from '../../view/entries.ts';
 import { failed } from './api.ts';
 
-/** The member's logs end at the lengths that this device has stored. Devices that have more records report them afterwards. */
+/**
+ * Removes a member, or leaves the pool. The chain entry ends the member's logs at the lengths that this device has
+ * stored. Devices that have later records of the member report them afterwards.
+ */
 export async function endMembership(
   engine: FeatureContext,
   openPool: OpenPool,
@@ -54,8 +57,8 @@ export async function removeWithMessages(
   const { logs, authors, rules } = openPool;
   const isTheirs = (logKey: string) => authors.userOf(deviceOf(logKey)) === userId;
   const expiredMs = rules.expiredBeforeMs(engine.session.nowMs());
-  // Messages are recognised by their headers, because a body may be hidden on this device. Other kinds of records stay,
-  // because some contain the secrets of a shared folder.
+  // Only the header is checked, because a record's body may be hidden from this device. Records other than texts and
+  // files are not deleted, because some contain the secrets of a shared folder.
   const isMessage = ({ header: { kind, ms } }: StoredRecord) =>
     (kind === 'text' || kind === 'file') && ms >= expiredMs;
   const retract = (records: readonly StoredRecord[]) =>
@@ -83,14 +86,14 @@ export async function setRole(
   if (role === 'member' && isOnlyOwner(engine, openPool, userId)) return failed('POOL_ONLY_OWNER');
   const { user } = member.entry;
   if (role === 'owner') {
-    // The member's chain is refreshed, because in a large pool nothing else would reveal a deleted account. If no node
-    // answers, the role change fails anyway.
+    // The member's account chain is fetched, because in a large pool this device would not otherwise learn that the
+    // account was deleted. A failed fetch can be ignored, because without a node the role change fails too.
     if (engine.session.online) await engine.chains.refreshUser(user);
     if (engine.chains.isDeleted(user)) return failed('MEMBER_DELETED');
   }
   const submitted = await changePool(engine, openPool.ref, { kind: 'pool.role', user, role });
-  // The new owner's push is awaited, because the person may leave the pool next, after which nodes accept no push from
-  // them.
+  // Wait until the push notification to the new owner has been sent. This person may leave the pool next, and nodes
+  // accept pushes only from members.
   if (role === 'owner' && submitted !== 'offline' && submitted.ok) {
     const pending: Promise<unknown>[] = [];
     openPool.events.emit('madeOwner', userId, (work) => pending.push(work));
@@ -117,8 +120,8 @@ export async function withdrawInvite(
 }
 
 /**
- * A refused change still succeeds if it has taken effect, because another owner may have made the same change at the
- * same moment.
+ * Treats a refused change as a success if the pool is already in the wanted state, as when another owner has made the
+ * same change at the same moment.
  */
 async function resultOrAlreadyDone(
   engine: FeatureContext,

@@ -25,7 +25,7 @@ export function start(
 ): DevicePluginOf<typeof profiles, PoolWithMessages> {
   const userId = toHex(account.user[1]);
   const picturesIn = new WeakMap<PoolWithMessages, Pictures>();
-  /** Returns the pictures of the first pool that has the person's usual picture, or a record that removes it. */
+  /** Returns the `Pictures` of the first pool in which the person has set or removed their usual picture. */
   const newest = () =>
     names
       .writtenPools()

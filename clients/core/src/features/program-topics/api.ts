@@ -1,5 +1,5 @@
-// Declares the topics whose code is in the program that runs the engine rather than in the engine, such as an agent's
-// shared folders.
+// Lets the program that hosts the engine add its own topics, which are protocols between a pool's connected devices.
+// An agent's shared folders are one example.
 
 import type { Bytes } from '@rockpool/protocol';
 import type { Platform } from '../../base/ports.ts';
@@ -7,18 +7,18 @@ import type { MeshDevice } from '../../net/mesh/mesh-deps.ts';
 import type { FileConnection, Peer } from '../../net/mesh/peer.ts';
 import type { LivePeer, Topic, TopicDeps } from '../../pool/live/topic.ts';
 
-/** Unlike the engine's own topics, a program's topic may also use the connections for files. */
+/** Unlike the engine's own topics, a program's topic may also use the bulk connections, which carry file content. */
 export interface ProgramTopic extends Topic {
   /** Returns false if the frame is not for this topic. The frame's bytes are valid only during the call. */
   onBulk(peer: LivePeer, frame: Bytes): boolean;
-  /** Called when a connection for files has opened, or can accept more data again. */
+  /** Called when a bulk connection has opened, or can accept more data again. */
   onBulkReady(peer: LivePeer): void;
-  /** Called when an extra connection has closed, which loses any data that was in flight on it. */
+  /** Called when one of the additional connections for file transfers has closed. Data in flight on it is lost. */
   onExtraClosed(peer: LivePeer): void;
 }
 
 export interface ProgramTopicDeps extends TopicDeps {
-  /** Returns the connections for files to one of the devices in `peers`. */
+  /** Returns the connections that carry file content to a connected device. */
   files(peer: LivePeer): FileConnection & Pick<Peer, 'extra'>;
   /** Returns whether the servers report the device as online. */
   isOnline(id: string): boolean;

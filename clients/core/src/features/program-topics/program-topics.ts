@@ -1,5 +1,5 @@
-// Adds the topics that the program supplies to each open pool, and forwards the events of the connections for files to
-// them.
+// Adds the host program's topics, such as an agent's shared folders, to each open pool. Forwards the events of the bulk
+// connections, which carry file content, to those topics.
 
 import type { FeatureContext } from '../../engine/context.ts';
 import type { DevicePluginOf } from '../../engine/feature.ts';

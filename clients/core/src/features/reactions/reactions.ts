@@ -18,7 +18,8 @@ const REACTION = relationKind('reaction', {
     return emoji === undefined ? undefined : { emoji, isOn: body.on === 1 };
   },
   subjectOf: ({ emoji }) => emoji,
-  // Withdrawn reactions are kept too, or they would come back when their older record is read.
+  // The limit leaves room for removed reactions. If a removal were forgotten, reading the older record that added the
+  // reaction would bring it back.
   kept: 4 * REACTIONS_PER_PERSON_MAX,
 });
 
@@ -58,8 +59,7 @@ function aggregate(
   const byEmoji = new Map<string, Set<string>>();
   for (const { value, user, key } of relations.filter(REACTION.has)) {
     const { emoji, isOn } = value;
-    // [CON-13] A silenced member's reactions do not count, unlike those of a member whom only the `writers` rule keeps
-    // from writing.
+    // [CON-13] A silenced member's reactions do not count. Other members may react even where only owners may write.
     if (rules.at(key).silenced?.includes(user) && !authors.isOrWasOwner(user, key.ms)) continue;
     if (isOn) byEmoji.set(emoji, (byEmoji.get(emoji) ?? new Set<string>()).add(user));
     else byEmoji.get(emoji)?.delete(user);

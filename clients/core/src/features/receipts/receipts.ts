@@ -47,7 +47,7 @@ class Receipts implements PoolPluginOf<typeof receipts> {
   readonly #openPool: PoolWithMessages & PoolWithLogs;
   readonly #sharesSeen: () => boolean;
   readonly #seen = new SeenLengths();
-  /** For each log, the map has how far the person has read, until that is announced to the pool. */
+  /** The person's read positions that have not been written as receipts yet, by log key. */
   readonly #due = new Map<string, number>();
   readonly #telling: Soon;
 
@@ -70,7 +70,7 @@ class Receipts implements PoolPluginOf<typeof receipts> {
     });
   }
 
-  /** [CON-3] */
+  /** [CON-3] Lists who has seen a message, if it is this person's own or is marked as important. */
   #aggregate({
     entry,
     origin,
@@ -81,8 +81,8 @@ class Receipts implements PoolPluginOf<typeof receipts> {
     const isImportant = aggregations.importance !== undefined;
     if (entry.whisperTo !== undefined || !(entry.mine || isImportant)) return {};
     const { authors, keeping } = this.#openPool;
-    // A member's read position proves nothing for history from before they joined, because history counts as read
-    // without having been on a screen.
+    // A member's read position does not prove that they saw a message from before they joined, because such messages
+    // are marked as read without being shown.
     const hasText = (user: string) => {
       const device = authors.deviceOf(user) ?? '';
       const mayBeUnseen = isImportant && keeping.isHistoryFor(device, origin.written);
@@ -116,8 +116,8 @@ class Receipts implements PoolPluginOf<typeof receipts> {
   }
 
   /**
-   * [CON-3] Returns whether reading this log is reported. Each `seen` record goes to every device, so in a large pool
-   * it is written only for important messages.
+   * [CON-3] Returns whether to write read receipts for this log. Each receipt goes to every device, so in a large pool
+   * they are written only for important messages.
    */
   #isReported(logKey: string): boolean {
     const { authors, members, ignored, entries, userId, deviceId, logs, keeping } = this.#openPool;

@@ -14,11 +14,11 @@ export interface PaperKeyUse {
   readonly deviceIds: readonly Id[];
   readonly passkeyIds: readonly Id[];
   /**
-   * The field is true if the account still has the paper key that was used, or a paper key that one of the listed
-   * devices or passkeys created.
+   * True if whoever used the paper key also knows the account's current one: it is the same key, or one of the listed
+   * devices or passkeys created it.
    */
   readonly isKeyKnown: boolean;
-  /** No passkey would remain, so the compromised paper key can only be replaced, not removed. */
+  /** Removing the listed passkeys would leave none, so the compromised paper key must be replaced, not just removed. */
   readonly needsNewKey?: true;
 }
 
@@ -42,9 +42,8 @@ export const recovery = {
   errors: ERRORS,
   actions: {
     /**
-     * Returns the text of a new paper key, with which the person can sign in without a passkey. The text is stored
-     * nowhere, and works only after `addPaperKey` or `createPaperAccount`. The action first finishes an account whose
-     * creation was interrupted.
+     * Returns the text of a new paper key, with which the person can sign in without a passkey. The text is not stored,
+     * and works only after `addPaperKey` or `createPaperAccount`. An interrupted sign-up is completed first.
      */
     createPaperKey: onDevice<() => Acted<string>>({ remote: 'here' }),
     /**
@@ -79,7 +78,7 @@ export const recovery = {
     findPaperKeyUse: onDevice<(afterMs: number) => Acted<PaperKeyUse>>(),
     /**
      * Removes what `findPaperKeyUse` finds, and the paper key if `isKeyKnown`. Prompts for a passkey that is not being
-     * removed. With `text`, the same chain entry also does what `addPaperKey` does.
+     * removed. If `text` is given, it becomes the new paper key in the same chain entry.
      */
     undoPaperKeyUse: onDevice<(afterMs: number, text?: string, former?: string) => Acted>({
       remote: 'here',

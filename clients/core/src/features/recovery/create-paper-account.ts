@@ -1,5 +1,6 @@
-// [CLI-46] Creates an account that has a paper key and no passkey. The device adopts the account only once a node has
-// both chain entries, so a page that stops earlier leaves nobody in an account that the paper key cannot access.
+// [CLI-46] Creates an account that has a paper key and no passkey. That takes two chain entries: the genesis, and one
+// that adds the paper key. The device signs in only once a node has both, so that an interruption never leaves the
+// person in an account that their paper key cannot recover.
 
 import {
   type Bytes,
@@ -44,8 +45,8 @@ interface SignedAccount {
 }
 
 /**
- * A retry with the same paper key sends the same chain entries. Nodes map each paper key to one account, and would
- * forget the key when they drop the account of the first attempt.
+ * Remembers the signed chain entries, so that a retry with the same paper key creates no second account. Nodes map each
+ * paper key to one account, and would delete that mapping when they drop the abandoned first account.
  */
 const tried = new WeakMap<FeatureContext, SignedAccount>();
 
@@ -96,7 +97,7 @@ async function create(
   return done;
 }
 
-/** The placeholder passkey's private key exists only during this call. */
+/** The genesis needs a passkey, so a placeholder is made in software. Its private key exists only during this call. */
 async function signAccount(
   engine: FeatureContext,
   realm: Bytes,

@@ -20,15 +20,15 @@ import { refuseInvite } from '../sign-in/sign-in.ts';
 import { resumeAccount } from '../sign-in/unfinished-account.ts';
 
 /**
- * Returns the text of a new paper key, which is stored nowhere. Fails if the account is to be created with an invite
- * that has ended, so that nobody writes a key down in vain.
+ * Returns the text of a new paper key, without storing it. Fails during sign-up if the invite is no longer valid, so
+ * that the person does not write down a useless key.
  */
 export async function createPaperKey(engine: FeatureContext): Promise<ActionResult<string>> {
   const text = paperText(engine.platform.random.bytes(PAPER_SECRET_BYTES));
   if (engine.session.hello === undefined) return failed('OFFLINE');
   if (engine.account() !== undefined) return succeeded(text);
-  // An interrupted account whose paper key the person has already confirmed is finished first. If that signs the device
-  // in, the caller does not need the new text.
+  // If a sign-up was interrupted after the person had confirmed its paper key, it is completed first. If that signs the
+  // device in, the caller does not need the new text.
   const resumed = await resumeAccount(engine);
   if (!resumed.ok) return resumed;
   return (engine.account() ? undefined : await refuseInvite(engine)) ?? succeeded(text);
@@ -58,8 +58,8 @@ export async function addPaperKey(
     };
   };
   const done = await changeAccount(engine, changeOf, former);
-  // After a failure the chain is checked, because the node's answer may have been lost although the former paper key is
-  // already invalid.
+  // After a failure the chain is checked, because the node may have applied the change and only its response was lost.
+  // The former paper key would then already be invalid.
   return done.ok || (await hasPaperKey(engine, recovery)) ? succeeded() : done;
 }
 

@@ -1,5 +1,5 @@
-// Signs in on this device with the paper key, for a person who has lost every passkey. The account gets a new passkey first, so that
-// a failure afterwards does no harm: the person can sign in with it.
+// Signs in on this device with the paper key, for a person who has lost every passkey. A new passkey is added before
+// the device is, so that the person can sign in with that passkey if a later step fails.
 
 import {
   type Bytes,
@@ -40,8 +40,8 @@ import { say } from './texts.ts';
 const TRIES_MAX = 3;
 
 /**
- * The map keeps the result of trying the passkey that was just created, so that the result survives an attempt that
- * could not add the device.
+ * Remembers the result of asking the new passkey for its PRF secret. If adding the device fails, the retry can use that
+ * result without another prompt.
  */
 const newTrials = new WeakMap<FeatureContext, PasskeyTrial | undefined>();
 
@@ -77,7 +77,7 @@ export async function recoverAccount(
   return addThisDevice(engine, paper, hello.realm);
 }
 
-/** [CLI-42] */
+/** [CLI-42] Removes the devices that the person has chosen, to make room for this one under the device limit. */
 function remove(engine: FeatureContext, paper: PaperKey, removedIds: readonly Id[]) {
   return withAccount(engine, paper, async (ask, state) => {
     const read = await storeChain(engine, ask, state);
@@ -94,7 +94,7 @@ function remove(engine: FeatureContext, paper: PaperKey, removedIds: readonly Id
   });
 }
 
-/** Turns a refusal into a failure that names the limit that the account has reached, if a limit was the reason. */
+/** Turns a node's refusal into a failure. If the account has reached a limit, the failure says which. */
 async function refused(
   engine: FeatureContext,
   paper: PaperKey,
@@ -200,8 +200,8 @@ async function withAccount(
 }
 
 /**
- * [CLI-17] The chain is accepted only if the paper key has signed the chain entry that names the key, because a server
- * could create an account that names any key.
+ * [CLI-17] Fetches the paper key's account. The key must have signed the chain entry that adds it, or else a malicious
+ * server could present an account of its own that lists the key.
  */
 async function findAccount(
   engine: FeatureContext,

@@ -1,5 +1,5 @@
-// Switches the saving of the person's data for a restore on and off, and decrypts the saved data with a passkey or the
-// paper key.
+// Turns the backup of the person's keys, notes and settings on and off, and decrypts it with a passkey or the paper
+// key.
 
 import { type Bytes, readPaperText } from '@rockpool/protocol';
 import { logOf } from '../../base/log.ts';
@@ -35,7 +35,7 @@ export async function setRestorable(
   if (!isOn) return switchOwnPool(openPool, false).then(() => succeeded());
   const rpId = engine.session.hello?.rpId;
   if (rpId === undefined) return failed('OFFLINE');
-  // An account that was created a moment ago has not yet asked the servers whether they keep backups.
+  // Right after sign-up, this device has not yet asked the servers whether they offer backups.
   if (syncRuns.service.offer === undefined)
     await syncRuns.service
       .readInfo()
@@ -58,8 +58,8 @@ export async function setRestorable(
 }
 
 /**
- * A browser picks the nearest of several allowed passkeys, so only the passkeys whose prompt would help are allowed, if
- * there are any.
+ * Returns the passkeys to allow in the prompt. A browser picks whichever is nearest, so only the useful ones are
+ * allowed, if there are any: those that can decrypt the backup while it is locked, and otherwise those that cannot yet.
  */
 function passkeysToAsk({ keyrings, trials, isOn }: SyncRuns, chain: UserChain): readonly Bytes[] {
   const all = passkeysOf(chain).map(({ id }) => id);

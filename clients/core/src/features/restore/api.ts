@@ -31,20 +31,19 @@ export const failed = failuresOf(ERRORS);
 export interface RestoreView {
   readonly isOn: boolean;
   /**
-   * `openingPasskeys` counts the passkeys that could decrypt the saved data, and `passkeys` counts all of the account's
-   * passkeys.
+   * `openingPasskeys` counts the passkeys that can decrypt the saved data, out of the account's total of `passkeys`.
    */
   readonly openingPasskeys: number;
   readonly passkeys: number;
-  /** These passkeys could not decrypt the saved data. `setRestorable` prompts for one of them. */
+  /** These passkeys cannot decrypt the saved data yet. `setRestorable` prompts for one of them to set it up. */
   readonly withoutOpener?: readonly Id[];
   /** These passkeys have recently returned no PRF secret on this device, so prompting for them again is pointless. */
   readonly withoutSecret?: readonly Id[];
   readonly paperKeyOpens: boolean;
   /**
-   * - `saved`: the server has listed everything that this device wants it to keep.
-   * - `checking`: the server has not done so yet, or this device is offline.
-   * - `failed`: the server does not answer, or has no free space.
+   * - `saved`: the server has confirmed that it stores everything that this device wants to save.
+   * - `checking`: the server has not confirmed that yet, or this device is offline.
+   * - `failed`: the server does not respond, or has no free space.
    */
   readonly state: 'saved' | 'checking' | 'failed';
   /** The server keeps data that this device cannot decrypt. */
@@ -56,15 +55,15 @@ export interface RestoreView {
 }
 
 /**
- * Describes a pool from the list that the person's devices have saved, until this device has opened the pool and
- * received its messages.
+ * Stands in for a pool in a new device's list until the device has received that pool's messages. The data comes from
+ * the list that the person's other devices have saved.
  */
 export interface AwaitedPool {
   readonly id: Id;
   /** For a private chat, `name` and `hue` are the partner's. */
   readonly name: string;
   readonly hue: number;
-  /** This time sorts the pool as the time of its newest entry would, but may be earlier. */
+  /** The pool's sort key. It may be earlier than the pool's newest entry, but gives the same order of pools. */
   readonly orderMs: number;
   readonly isChat?: true;
   readonly listPlace?: 'pinned' | 'archived';
@@ -79,9 +78,11 @@ export interface NewestMessage {
 
 declare module '../../view/account.ts' {
   interface Me {
-    /** The field is used only with `Platform.poolsSleep`. Showing an awaited pool opens it before the others. */
+    /** The pools that a new device has yet to load, if `Platform.poolsSleep` is set. One that is shown loads first. */
     readonly awaitedPools?: readonly AwaitedPool[];
-    /** The field is omitted while saving is off and these servers keep no backups, and on a borrowed computer. */
+    /**
+     * The field is omitted in a temporary sign-in. It is also omitted if saving is off and the servers offer no backup.
+     */
     readonly restore?: RestoreView;
   }
 }
@@ -91,9 +92,9 @@ export const restore = {
   errors: ERRORS,
   actions: {
     /**
-     * Makes the servers keep the person's keys, notes and settings in encrypted form. Switching this on prompts for a
-     * passkey, which can decrypt the data from then on, and also decrypts what is already saved. After
-     * RESTORE_NO_SECRET saving stays on, because the paper key and pairing can still restore.
+     * Makes the servers store the person's keys, notes and settings, encrypted. Turning this on prompts for a passkey,
+     * which can then decrypt the data, including what is already saved. If the action fails with RESTORE_NO_SECRET,
+     * saving stays on, because the data can still be restored with the paper key or by pairing.
      */
     setRestorable: onDevice<(isOn: boolean) => Acted>({ remote: 'here' }),
     /** Decrypts the saved data with the paper key, on a device whose passkey could not decrypt it. */

@@ -1,5 +1,5 @@
-// [PER-2] [PER-3] [PER-10] The schemas of what a device keeps for a restore, in the backup of its person's own pool and
-// in its store.
+// [PER-2] [PER-3] [PER-10] The schemas of the data needed for a restore, both in the own pool's backup and in the
+// device's local store.
 
 import {
   array,
@@ -66,7 +66,10 @@ export const keyringSchema = map({
 });
 export type Keyring = SchemaType<typeof keyringSchema>;
 
-/** `own` is the person's key in use, with the chain positions at which the key was made (`since`) and was last valid (`seq`). */
+/**
+ * The locally stored keys. `own` is the person's current key. `since` is the position in the account's chain at which
+ * it was made, and `seq` the position at which it was last known to be valid.
+ */
 export const rowSchema = map(
   { v, pairs: pairsSchema, openers },
   { own: map({ point, since: uint(), seq: uint() }), isRestoring: oneOf(1), checkedMs: uint() },

@@ -1,5 +1,5 @@
-// [PER-3] [PER-4] Decrypts the keyrings in the backup, stores their keys, and keeps one keyring in the backup that
-// contains them all.
+// [PER-3] [PER-4] Decrypts the keyrings in the backup, stores their keys locally, and replaces them with one merged
+// keyring. A keyring has the person's keys, encrypted for each device, each passkey and the paper key.
 
 import {
   type Bytes,
@@ -47,9 +47,12 @@ export interface SyncRun {
   readonly chain: UserChain;
   /** The person has just supplied these secrets for decrypting the keyrings. */
   readonly secrets: SignInSecrets | undefined;
-  /** A thorough run also reads back the streams that already have the expected names. */
+  /** A thorough run also downloads the streams that seem up to date, to detect damaged ones. */
   readonly isThorough: boolean;
-  /** Throws if the chain has grown since the sync run began, or may lack a removal. */
+  /**
+   * Throws if an upload might be readable by a removed device, because the account's chain has grown since the run
+   * began or this device may have missed a removal.
+   */
   checkEncryption(): void;
 }
 
@@ -62,7 +65,7 @@ export class Keyrings {
   readonly #signIn: SignIn;
   readonly #info: Bytes;
   #row: Row = { v: 1, pairs: [], openers: [] };
-  /** The set has the names (in hex) of the keyrings whose whole content this device has. */
+  /** The stream names (in hex) of the keyrings that need no download, because this device has all their keys. */
   readonly #merged = new Set<string>();
 
   constructor(engine: FeatureContext, signIn: SignIn) {
@@ -99,8 +102,8 @@ export class Keyrings {
   }
 
   /**
-   * Merges keys into the stored row. Keys that are already stored come first, so that a thief's keyring displaces
-   * nothing. `isFresh` means that `openers` come straight from a passkey prompt on this device.
+   * Merges keys into the stored row. The lists are capped, so stored keys come first: a keyring written by a stolen
+   * device must not push them out. `isFresh` means that `openers`, the passkeys' key pairs, come from a prompt here.
    */
   async add(
     chain: UserChain,
@@ -131,10 +134,7 @@ export class Keyrings {
     if (this.#row.pairs.length > before.pairs.length) this.#signIn.personKeys.changed();
   }
 
-  /**
-   * After `own` is forgotten, nothing more is encrypted to the key in use. The key still decrypts what was encrypted to
-   * it before.
-   */
+  /** Clears a field of the stored row. Clearing `own` retires the current key, which from then on only decrypts. */
   async forget(field: 'own' | 'isRestoring'): Promise<void> {
     if (this.#row[field] === undefined) return;
     const row = { ...this.#row };
@@ -191,8 +191,8 @@ export class Keyrings {
     const item =
       statement && items.find(({ data }) => equalBytes(taggedHash('person', data), statement.ring));
     const keyring = decoded(item?.data, keyringSchema);
-    // A keyring that cites an unknown chain head is ignored, because a device that has missed a revocation would
-    // encrypt the new key to an old key.
+    // A keyring that cites a chain entry that this device lacks is ignored. That entry may be a revocation, and this
+    // device would then encrypt the keyring's new key to a revoked key.
     if (statement === undefined || keyring === undefined || !knowsHead(statement, chain)) return [];
     const { point, since, head } = statement;
     const priv = this.#pairOf(point)?.priv ?? (await this.#openSlot(syncRun, keyring));
@@ -266,7 +266,7 @@ export class Keyrings {
         own: { point: pair.pub, since: head[0], seq: head[0] },
       });
     const { holders, openers, name } = this.#plan(syncRun);
-    // The stream's range is checked, because a failed `put` may have stored only one of the two items.
+    // The stream must have both its items, the signed statement and the keyring. A failed `put` may have stored one.
     if (`${namespace.own('person', name)?.ranges}` !== '0,2' || !this.#merged.has(toHex(name))) {
       const encrypt = async (point: Bytes) => [
         pointId(point),

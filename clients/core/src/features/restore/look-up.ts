@@ -36,7 +36,7 @@ export async function lookUp(
   return (await Promise.all(users.map(keysOf))).flat();
 }
 
-/** Resolves to undefined if the work takes longer than LOOK_UP_WAIT_MS, which is as long as mail should wait. */
+/** Resolves to undefined after LOOK_UP_WAIT_MS, so that a slow look-up of keys does not hold up messages. */
 export function withLookUpTimeout<T>(scope: Scope, work: Promise<T>): Promise<T | undefined> {
   return new Promise((resolve, reject) => {
     const cancel = scope.after(LOOK_UP_WAIT_MS, () => resolve(undefined));

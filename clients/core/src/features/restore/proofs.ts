@@ -1,5 +1,5 @@
-// Verifies the keys that a server or a device has presented against a user's chain. Anybody can encrypt to a public
-// key, so only signatures prove anything.
+// Verifies keys and saved data from the backup against the account's chain. Being able to decrypt them says nothing
+// about their origin, because anybody can encrypt to a public key, so signatures are checked.
 
 import {
   type Bytes,
@@ -22,7 +22,10 @@ import { type Saved, type Statement, savedSchema, signedSchema, statementSchema 
 const SCHEMAS = { personkey: statementSchema, personvalues: savedSchema };
 type Signed = { personkey: Statement; personvalues: Saved };
 
-/** Resolves to undefined unless a full device of the chain has signed the data. That device may have been revoked since. */
+/**
+ * Resolves to the decoded data if a device of the account with the capability `full` has signed it, even one that has
+ * been revoked since. Otherwise resolves to undefined.
+ */
 export async function verified<Tag extends keyof Signed>(
   crypto: CryptoPort,
   chain: UserChain,
@@ -43,7 +46,7 @@ export function knowsHead({ user, head: [seq, hash] }: Statement, chain: UserCha
   return equalBytes(user, chain.ref[1]) && cited !== undefined && equalBytes(cited.head, hash);
 }
 
-/** [PER-2] */
+/** [PER-2] Returns whether the key may be encrypted to: its signer is still trusted, and nothing was revoked since. */
 export function isValidKeyStatement(statement: Statement, chain: UserChain): boolean {
   const { expiry = 0 } = findDevice(newestState(chain), statement.device) ?? {};
   const hasEnded =
@@ -70,15 +73,17 @@ export function byAge(a: Pick<Statement, 'since' | 'point'>, b: typeof a): numbe
 }
 
 /**
- * [PER-6] Returns the passkey that an `Opener` belongs to. Returns undefined if the account has removed that passkey,
- * or if its policy does not let passkeys decrypt.
+ * [PER-6] Returns the passkey of an `Opener`, the key pair with which that passkey decrypts keyrings. Returns undefined
+ * if the account has removed the passkey, or if the account's policy does not let passkeys decrypt.
  */
 export function passkeyOf({ credential }: Opener, chain: UserChain) {
   if (newestState(chain).policy !== 0) return undefined;
   return passkeysOf(chain).find(({ id }) => equalBytes(id, credential));
 }
 
-/** [PER-6] */
+/**
+ * [PER-6] Returns whether the passkey has signed this key pair's public key, or the account's genesis commits to it.
+ */
 export async function isVouchedFor(
   crypto: CryptoPort,
   opener: Opener,

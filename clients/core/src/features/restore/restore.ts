@@ -67,15 +67,15 @@ export function start(
       );
     },
     onOnline: () => syncRuns.lookUpAgain(),
-    // The backup is listed again when one of the person's devices goes offline, because a phone may be gone before it
-    // has connected to this device.
+    // The backup is checked again when one of the person's devices goes offline. A phone may have saved changes there
+    // and gone offline without ever connecting to this device.
     onServerFrame: (frame) => {
       if (frame.type === 'onlineChanged' && frame.down.length > 0 && equalRefs(frame.pool, user))
         syncRuns.lookUpAgain();
     },
     onValuesChanged: (section, _, from) => {
       syncRuns.list.onValuesChanged();
-      // ORDER_SECTION needs no new sync run, because only a sync run changes the order, and that run also saves it.
+      // A change in the order of pools needs no new run, because the run that changes it also saves it.
       if ([UNSAVED_SECTION, ORDER_SECTION].includes(section) || !syncRuns.isWorking) return;
       if (syncRuns.ownPool?.isHidden) return void syncRuns.task.run();
       syncRuns.task.runAfter(from || section === 'transfer' ? SLOW_SAVE_DELAY_MS : SAVE_DELAY_MS);

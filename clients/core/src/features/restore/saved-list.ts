@@ -28,7 +28,7 @@ import { readNewestMessage } from './newest-message.ts';
 const chatSchema = map({ v: oneOf(1), name: text(FULL_NAME_BYTES_MAX), hue: uint() });
 
 export class SavedList {
-  /** The flag is true while this device is new and no node has named its pools yet. */
+  /** The flag is true while this device is new and has not yet received the list of its pools from a node. */
   lacksPools = false;
   readonly #engine: FeatureContext;
   readonly #signIn: SignIn;
@@ -77,8 +77,8 @@ export class SavedList {
 
   async #readNewestOf(pool: ListedPool): Promise<void> {
     const newest = await readNewestMessage(this.#engine, this.#signIn, pool).catch((cause) => {
-      // NotNow is ignored, because the pool asks again once it is open, and then tells the person if the backup is
-      // failing.
+      // A backup that is unavailable (NotNow) is ignored here. The pool reads it again when it opens, and reports any
+      // failure to the person then.
       if (!(cause instanceof NotNow)) throw cause;
     });
     if (newest === undefined) return;
@@ -130,8 +130,8 @@ export class SavedList {
   }
 
   /**
-   * A pool's saved time is raised only when the pool has overtaken another, so that a conversation does not save the
-   * list with each message.
+   * Saves the order of the pools. A pool's time is updated only when the pool has moved above another, so that not
+   * every message causes an upload.
    */
   async save(): Promise<void> {
     const { values } = this.#signIn;

@@ -1,5 +1,5 @@
-// [PER-14] Keeps prepared pushes in the backup while some passkey could not decrypt the backup, and supplies them to a
-// device that cannot decrypt it.
+// [PER-14] Stores ready-made pushes in the backup for as long as one of the account's passkeys cannot decrypt it. A new
+// device that signs in with that passkey knows no push addresses, but can send these pushes to wake other members.
 
 import {
   type Bytes,
@@ -24,7 +24,7 @@ import type { SyncRun } from './keyrings.ts';
 import { ALL_PUSHES_MAX, ONLINE_LIST_WAIT_MS, POOL_PUSHES_MAX } from './limits.ts';
 import { verified } from './proofs.ts';
 
-/** In a stream's name, these prefixes take the place of a key's id. */
+/** These prefixes mark the streams of pushes. The names of other `values` streams start with a key's id instead. */
 const PREFIXES: Readonly<Record<Saying, Bytes>> = {
   newDevice: new Uint8Array(SHORT_ID_BYTES).fill(1),
   written: new Uint8Array(SHORT_ID_BYTES).fill(2),
@@ -56,8 +56,8 @@ export class SavedPushes {
   }
 
   /**
-   * Sends the prepared requests for help in the pools in which nobody is online. The stream is then dropped, so that
-   * the next start does not ask again.
+   * In each pool in which nobody is online, sends the prepared pushes that tell members of this new device. They are
+   * then deleted from the backup, so that the next start does not send them again.
    */
   async wakeMembers({ chain, namespace }: SyncRun, openPools: readonly OpenPool[]): Promise<void> {
     const prepared = openPools.filter(({ ref }) => this.#streams('newDevice', ref).length > 0);

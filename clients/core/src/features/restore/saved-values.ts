@@ -1,5 +1,5 @@
-// [PER-10] Saves the shared values and the pools' standing records (names, rules and push addresses) in the backup. A
-// stream's name is derived from its content, so a device need not remember what it has saved.
+// [PER-10] Saves the shared values, and each pool's names, settings and push addresses, in the backup. A stream's name
+// is derived from its content, so a device need not remember what it has saved.
 
 import {
   type Bytes,
@@ -34,21 +34,23 @@ import type { Keyrings, SyncRun } from './keyrings.ts';
 import { ALL_STANDING_BYTES_MAX, STANDING_BYTES_MAX, STANDING_RECORDS_MAX } from './limits.ts';
 import { verified } from './proofs.ts';
 
-/** This section is not saved, because it changes at every start and an empty device can do without it. */
+/**
+ * The devices' last-seen times are not saved, because they change at every start and a new device can do without them.
+ */
 export const UNSAVED_SECTION = 'seen';
-/** This section changes with every file, so it is saved in parts. */
+/** This section of the shared values changes with every file, so it is split, and only changed parts are uploaded. */
 const SPLIT_SECTION = 'transfer';
 /** A section's stream has no pool id in its name, so `poolOf` returns this value for it. */
 const NO_POOL = '';
 const RECORD_OVERHEAD_BYTES = 24;
 
-/** The map's keys are stream names in hex. */
+/** The streams that the backup should contain, by their names in hex. */
 type Wanted = Map<string, { readonly name: Bytes; content(): Pick<Saved, 'section' | 'records'> }>;
 
 export class SavedValues {
   readonly #engine: FeatureContext;
   readonly #signIn: SignIn;
-  /** The set has the names (in hex) of the listed streams whose whole content this device has. */
+  /** The names (in hex) of the backup's streams that need no download, because this device has all their content. */
   #merged = new Set<string>();
 
   constructor(engine: FeatureContext, signIn: SignIn) {
@@ -207,8 +209,8 @@ function fitting(records: readonly WireRecord[], pools: number): readonly WireRe
 }
 
 /**
- * Splits the values, sorted by version, after one key in sixteen. The keys are hashes, so all devices split alike, and
- * adding a value or losing the oldest changes only one part.
+ * Sorts the values by version, and starts a new part after each key that ends in `0`, which is one in sixteen because
+ * the keys are hashes. All devices thus split alike, and adding a value or dropping the oldest changes only one part.
  */
 function partsOf({ values }: Section): readonly Section[] {
   const parts: SharedValue[][] = [[]];
@@ -220,7 +222,9 @@ function partsOf({ values }: Section): readonly Section[] {
   return parts.flatMap((part) => (part[0] === undefined ? [] : sectionOf(part[0], part)));
 }
 
-/** Caches each part's section by the part's first value, so that an unchanged part keeps its section and therefore its digest. */
+/**
+ * Caches the `Section` of each part under its first value, so that an unchanged part's digest is not computed again.
+ */
 const SECTIONS = new WeakMap<SharedValue, Section>();
 
 function sectionOf(first: SharedValue, part: readonly SharedValue[]): Section {

@@ -26,7 +26,7 @@ export class SyncRuns {
   readonly list: SavedList;
   readonly service: MailboxService;
   readonly task: Task;
-  /** The standing records (names, rules and push addresses) of these pools may differ from the saved records. */
+  /** These pools' names, settings or push addresses may have changed since they were last saved. */
   readonly due = new Set<OpenPool>();
   state: RestoreView['state'] = 'checking';
   isRestored = false;
@@ -39,11 +39,13 @@ export class SyncRuns {
   /** These pools went to sleep with unsaved records, because the backup had failed. */
   readonly #missed = new Set<string>();
   readonly #lockedPauses = [...LOCKED_PAUSES_MS];
-  /** The secrets are kept in memory until the keyrings and values have been read with them. */
+  /** The secrets from a passkey or the paper key. They stay in memory only until the backup has been read with them. */
   #secrets: SignInSecrets | undefined;
   #switch: boolean | undefined;
   #isStale = true;
-  /** The flag is true on a new device, whose chains are fresh, so that it need not wait until all chains have been read again. */
+  /**
+   * A new device has only just fetched its chains, so it may read the backup without waiting for them to be refreshed.
+   */
   #isNew = false;
   #onKeyringsRead = () => {};
   #onValuesRead = () => {};
@@ -97,7 +99,7 @@ export class SyncRuns {
     );
   }
 
-  /** Returns whether work that is due will be done soon. */
+  /** Returns whether this device syncs with the backup: it is saving or restoring, and the servers offer a backup. */
   get isWorking(): boolean {
     const { platform } = this.#engine;
     const isWanted = this.isOn || this.#isNew || this.#secrets !== undefined;
@@ -146,7 +148,7 @@ export class SyncRuns {
     return this.#secrets === undefined;
   }
 
-  /** [PER-14] Resolves to no pushes if the backup is out of order, so that messages do not wait for the backup. */
+  /** [PER-14] Resolves to an empty list if the backup is failing, so that messages do not wait for it. */
   async preparedPushes(pool: Ref): Promise<readonly Push[]> {
     const chain = this.#engine.chains.user(this.#signIn.account.user);
     if (chain === undefined || !this.isWorking) return [];

@@ -1,5 +1,5 @@
-// [PER-13] Stores what passkey prompts on this device have shown: either that a passkey yields no PRF secret here, or
-// the key pair derived from the passkey, which is kept until the passkey is in the account's chain.
+// [PER-13] Stores the results of asking passkeys for their PRF secret. Either the passkey has none on this device, or
+// the secret protects a new key pair, which is stored here until the passkey is in the account's chain.
 
 import { type Bytes, encodeCbor, equalBytes } from '@rockpool/protocol';
 import type { PasskeyFailure } from '../../base/ports.ts';
@@ -19,8 +19,8 @@ import { NO_SECRET_LIFE_MS, PASSKEY_TRIALS_MAX } from './limits.ts';
 import { passkeyOf } from './proofs.ts';
 
 /**
- * Shows one prompt, in which a passkey from `allow` signs the public key of a new key pair and yields the secret that
- * wraps the pair.
+ * Creates the key pair with which a passkey decrypts keyrings. In a single prompt, a passkey from `allow` signs the
+ * public key and yields the PRF secret that encrypts the private key.
  */
 export async function askForOpener(
   { platform }: FeatureContext,
@@ -39,8 +39,8 @@ export async function askForOpener(
 }
 
 /**
- * Shows the second prompt for a new passkey. If this prompt fails, the passkey still signs in, but the view says that
- * the passkey decrypts nothing.
+ * Asks a newly created passkey for its PRF secret, in a second prompt. If that fails, the passkey still works for
+ * signing in, but is shown as unable to decrypt the backup.
  */
 export async function tryNewPasskey(
   engine: FeatureContext,

@@ -35,7 +35,7 @@ declare module '../../view/entries.ts' {
 
 declare module '../../view/pool.ts' {
   interface PoolView {
-    /** This device is ringing for this call. Joining the pool's call accepts it. */
+    /** The field is set while this device rings. The person accepts by joining the pool's call. */
     readonly incomingCall?: { readonly entryId: Id; readonly caller: PersonView };
     /** The state of the call that this device started. The field is set only while the device stays in the call. */
     readonly ownCall?: Ring;

@@ -1,4 +1,5 @@
-// Computes the state of a call for one person, and the next step that a device must write about the call.
+// Computes the state of a call for one person, and the step, such as `accepted` or `ended`, that a device must record
+// next.
 
 import { RECORD_FUTURE_MAX_MS, type SecondBodies } from '@rockpool/protocol';
 import type { Id } from '../../view/entries.ts';
@@ -29,7 +30,7 @@ interface Known {
   readonly untilMs: number | undefined;
 }
 
-/** [RING-1] */
+/** [RING-1] Derives the call's state for `me` from the steps that the caller and the people called have recorded. */
 export function ringOf({ caller, steps }: Relations, { me, called, untilMs }: Known): Ring {
   const by = (step: Step) => steps.filter(({ value }) => value === step).map(({ user }) => user);
   const acceptedBy = by('accepted');

@@ -1,5 +1,5 @@
-// Tracks the newest call of each member in a pool, writes this device's relations to the call, and decides whether this
-// device rings.
+// Tracks the newest call of each member in a pool, decides whether this device rings, and records whether the call was
+// accepted, declined or ended.
 
 import { CALL_SECONDS_MAX } from '@rockpool/protocol/limits';
 import { NOTIFY_ALL_MEMBERS_MAX } from '@rockpool/protocol/push';
@@ -46,7 +46,7 @@ const RING_TIME = relationKind('ringTime', {
 interface TrackedCall {
   readonly entryId: Id;
   readonly timeMs: number;
-  /** This time is by the device's own clock, because the device may not know the servers' time yet. */
+  /** When this device learnt of the call. Its own clock is used, because it may not know the servers' time yet. */
   readonly heardMs: number;
   /**
    * Says whether the calling device is in the pool's call. The call's record may arrive before the device announces
@@ -127,8 +127,8 @@ class PoolRinging {
     const call = { caller: entry.author.userId, steps: relations.filter(RING.has) };
     if (entry.kind !== 'text' || !isCall(call)) return {};
     const { members, userId, authors } = this.#openPool;
-    // Calls from before a member joined do not count as missed. The times are compared too, because first logs written
-    // by releases up to 0.5.0 may cite an old chain entry. The partner of a private chat can be called before joining.
+    // Calls from before a member joined do not count as missed, except for the partner of a private chat. Both chain
+    // positions and times are compared, because a message from a release up to 0.5.0 may cite an outdated position.
     const { poolSeq, ms } = origin.written;
     const states = this.#engine.chains.pool(this.#openPool.ref)?.states;
     const present = [...members.all()].filter(
@@ -242,8 +242,8 @@ class PoolRinging {
   }
 
   /**
-   * [RING-6] Returns the participants who are online but not yet connected. A ring and its answer can travel through
-   * the mailbox, but announcing that a device has joined needs a connection.
+   * [RING-6] Returns the participants who are online but not yet connected to this device. That can happen because a
+   * call can be made and accepted through the mailbox, whereas joining it needs a connection.
    */
   #awaited(heard: TrackedCall, entry: Message, ring: Ring): NonNullable<Shown['awaitedInCall']> {
     const { deviceId, userId: me } = this.#openPool;
@@ -271,7 +271,7 @@ class PoolRinging {
       });
   }
 
-  /** [RING-5] */
+  /** [RING-5] Measures how long this device is in the call with somebody else, and writes the duration on leaving. */
   #time(heard: TrackedCall, ring: Ring): void {
     const openPool = this.#openPool;
     const { talk } = heard;
@@ -308,7 +308,7 @@ class PoolRinging {
     return isInCall ? { ownCall: ring } : {};
   }
 
-  /** [RING-3] */
+  /** [RING-3] Handles somebody else's call: decides whether to ring, and writes `accepted` once this device joins. */
   #asCalled(heard: TrackedCall, entry: Message, { state }: Ring): Shown {
     const openPool = this.#openPool;
     const pool = openPool.view();

@@ -10,7 +10,7 @@ export interface SearchQuery {
   readonly words?: string;
   /** If `poolId` is omitted, all pools on this device are searched. */
   readonly poolId?: Id;
-  /** The search reads only these entries, however long the history is. */
+  /** Restricts the search to these entries. The rest of the history is not read. */
   readonly entryIds?: readonly Id[];
   readonly userId?: Id;
   readonly kind?: 'text' | 'file';
@@ -40,7 +40,7 @@ export interface SearchResult {
 
 /** Describes the ids that the messages of a pool can have. Some of the ids belong to no message. */
 export interface PossibleIds {
-  /** Each id of a run is `prefix` followed by a number from 0 to `count` - 1. */
+  /** Each run stands for the ids that consist of `prefix` and a number from 0 to `count` - 1. */
   readonly runs: readonly { readonly prefix: string; readonly count: number }[];
   readonly others: readonly Id[];
 }
@@ -60,9 +60,9 @@ export const search = {
      */
     possibleIds: onDevice<(poolIds: readonly Id[]) => Acted<readonly PossibleIds[]>>(),
     /**
-     * Brings an entry into the view of a pool: the entry with the given id, the first entry from the given time on, or
-     * the first unread entry. An entry older than all of `entries` appears in `earlier`, with its neighbours. Resolves
-     * with the entry's id, if the entry exists.
+     * Loads an entry into the pool's view: the one with the given id, the first from the given time on, or the first
+     * unread one. If it is older than the view's `entries`, it appears with its neighbours in the view's `earlier`.
+     * Resolves with the entry's id, if the entry exists.
      */
     showFrom: inPool<(poolId: Id, from: JumpTarget) => Acted<{ readonly entryId?: Id }>>({
       isLocal: true,

@@ -30,8 +30,8 @@ export async function jump(
   if (timeMs === undefined) return undefined;
   const { window } = openPool.entries;
   const isInView = () => !window.hasOlder || (window.newest()[0]?.timeMs ?? Infinity) < timeMs;
-  // A page that reopens at its last position usually wants one of the newest entries, which can be shown without the
-  // index.
+  // Wait for the newest entries before building the search index. A page that restores its scroll position usually
+  // wants one of them, and then needs no index.
   if (!isInView() && wanted !== undefined && !deps.hasIndex()) await window.filled;
   if (!isInView() && !deps.isReplaced()) await showAround(openPool, deps.index(), timeMs);
   const { earlier, entries } = openPool.view();

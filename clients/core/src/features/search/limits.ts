@@ -4,9 +4,9 @@
 export const SEARCH_HITS = 50;
 /** A search ignores any words beyond this number. */
 export const SEARCH_WORDS_MAX = 16;
-/** One search may read the stored summaries of this many older records before it answers. */
+/** One search may add this many older records to the index from their stored summaries (time and searchable text). */
 export const SUMMARIZED_PER_SEARCH = 200_000;
-/** One search may read this many records that have no summary yet. */
+/** One search may read this many whole records, which is needed for those that have no stored summary yet. */
 export const RECORDS_PER_SEARCH = 5_000;
 /** A jump reads this many messages before and after its target. Each scrolling step from there reads the same number again. */
 export const ENTRIES_PER_JUMP = 100;

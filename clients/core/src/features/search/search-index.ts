@@ -1,6 +1,6 @@
-// Keeps the summaries of one pool's records in memory. The summaries are read from the store, newest first, when
-// somebody searches or jumps. The index only names candidates; a message's current text comes from its record and its
-// relations.
+// Keeps a summary (time and searchable text) of each of a pool's records in memory. The summaries are read from the
+// store, newest first, when somebody searches or jumps to an old message. The index only yields candidates, because a
+// message's current text comes from its record and its edits.
 
 import { SerialQueue } from '@rockpool/async/serial-queue';
 import type { Summaries, Summary } from '../../records/logs/log-summaries.ts';

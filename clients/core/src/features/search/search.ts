@@ -1,5 +1,5 @@
-// Finds messages in the pools of this device. Files and whispers are always in memory; other texts come from an index,
-// which is dropped again when nobody searches or jumps to an old message.
+// Finds messages in the pools of this device. Files and whispers are always in memory. Other texts are found through
+// an index, which is built on demand and freed when it has not been used for a while.
 
 import { type ActionResult, succeeded } from '../../base/result.ts';
 import { foldText } from '../../base/text/fold-text.ts';
@@ -154,7 +154,7 @@ function filterOf(query: SearchQuery): Filter {
   return { ...query, words: distinct, sinceMs, beforeMs, limit };
 }
 
-/** Returns more hits than the limit if there are more, so that the caller can tell. */
+/** The result may exceed `filter.limit`, which tells the caller that there are more matches. */
 async function findIn(
   openPool: PoolWithMessages & PoolWithLogs,
   index: SearchIndex,

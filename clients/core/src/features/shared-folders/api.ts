@@ -1,5 +1,5 @@
-// Declares the API for using shared folders on an on-demand device, which is a device that cannot keep a directory,
-// such as a browser.
+// Declares the API for using shared folders on an on-demand device, such as a browser. Unlike a computer, which syncs
+// the folder to a directory, an on-demand device fetches files only when they are opened.
 
 import { failuresOf } from '../../base/result.ts';
 import type { FileSource } from '../../blocks/files/file-source.ts';
@@ -23,7 +23,10 @@ export interface OnDemandFolderView {
   readonly backupError?: 'noRoom' | 'tooLarge' | 'unreachable';
   /** Counts this device's changes that neither the backup nor a computer has received yet. */
   readonly waiting: number;
-  /** `here` means that some changes can be sent only while this device and a computer are online at the same time. */
+  /**
+   * Says where the waiting changes are. `mailbox`: all are in the mailbox. `leaving`: they are being sent. `here`: some
+   * can be sent only while this device and a computer are online at the same time.
+   */
   readonly waitsIn: 'mailbox' | 'leaving' | 'here';
   /** The revision changes whenever `listFolder` may return a different result. */
   readonly revision: string;
@@ -106,13 +109,13 @@ export interface OnDemandDeletion extends OnDemandRow {
 declare module '../../view/pool.ts' {
   interface PoolView {
     /**
-     * Lists the names of the pool's shared folders. The field is omitted if the pool has none, and on a device that can
-     * join shared folders.
+     * Lists the names of the pool's shared folders. The field is omitted if the pool has none, and on an agent, which
+     * can sync them to a directory.
      */
     readonly sharedFolders?: readonly string[];
     /** Describes the folders that `sharedFolders` names. */
     readonly onDemandFolders?: readonly OnDemandFolderView[];
-    /** Lists only the ended folders that this person can restore. The field is omitted if the list is empty. */
+    /** Lists the folders that are no longer shared, but that this person can restore. Omitted if there are none. */
     readonly endedFolders?: readonly EndedFolder[];
   }
 }
@@ -181,15 +184,17 @@ export const sharedFolders = {
      * person and the current owners.
      */
     startFolder: inPool<(poolId: Id, name: string, isReadOnly?: boolean) => Acted<Id>>(),
-    /** Turning the backup off ends a folder that no computer keeps. Turning the backup on again restores the folder. */
+    /**
+     * If no computer has the folder, turning its backup off removes the folder, and turning it on again restores it.
+     */
     setFolderBackup: inPool<(poolId: Id, folder: Id, isOn: boolean) => Acted>(),
-    /** Answers at once with what this device knows, and follows the folder from then on. */
+    /** Resolves at once with what this device knows, and keeps the folder's listing up to date from then on. */
     listFolder: inPool<(poolId: Id, folder: Id, listing: OnDemandListing) => Acted<OnDemandPage>>({
       isLocal: true,
     }),
     /**
-     * The file's `read` fetches the chunks that it needs, and rejects if no computer sends them. If the file's newest
-     * content has not reached the backup, `isEarlier` opens the last version that the backup has.
+     * Opens a file. Its `read` fetches chunks on demand, and rejects if no computer sends them. If the newest version
+     * has not reached the backup, `isEarlier` opens the last one that has.
      */
     openFolderFile: inPool<
       (poolId: Id, folder: Id, path: string, isEarlier?: boolean) => Acted<FileSource>
@@ -223,9 +228,11 @@ export const sharedFolders = {
     listFolderVersions: inPool<
       (poolId: Id, folder: Id, path: string) => Acted<readonly OnDemandVersion[]>
     >({ isLocal: true }),
-    /** The file's current version is kept as an earlier version. */
+    /** Restores an earlier version of a file. The version that it replaces stays in the file's history. */
     restoreFolderVersion: inPool<(poolId: Id, folder: Id, path: string, hash: string) => Acted>(),
-    /** Resolves with the number of files that stay deleted, because nobody has their content. */
+    /**
+     * Undoes a deletion. Resolves with the number of files that could not be restored because nobody has their content.
+     */
     restoreInFolder:
       inPool<(poolId: Id, folder: Id, path: string, deletedMs?: number) => Acted<number>>(),
   },

@@ -1,4 +1,4 @@
-// Decides who may write in a shared folder and which batches a device accepts, and creates batches.
+// Creates and verifies batches, the signed lists of changes to a shared folder, and decides who may write in a folder.
 
 import { type Bytes, encodeCbor, equalBytes, toHex } from '@rockpool/protocol';
 import {
@@ -21,9 +21,9 @@ export function isWriter(deps: Deps, { writers }: FolderDefinition, device: stri
 }
 
 /**
- * [FOLD-2] Returns the changes of a batch that came from the device `sender`. Returns undefined if the batch is
- * invalid, `newer` if a newer version wrote it, and `unconfirmed` if it may be accepted later or from another sender.
- * An undefined `sender` means that a writer has vouched for the batch.
+ * [FOLD-2] Verifies a batch that came from the device `sender`, and returns its changes. Returns undefined if the batch
+ * is invalid, `newer` if a newer release wrote it, and `unconfirmed` if it may be accepted later or from another
+ * sender. Omit `sender` if one of the folder's writers has already vouched for the batch.
  */
 export async function acceptedChanges(
   deps: Deps,
@@ -40,7 +40,7 @@ export async function acceptedChanges(
   const signed = folderBatchSignInput(deps.pool, bytesOf(id), changes);
   if (!isWriter(deps, definition, author)) return undefined;
   if (!(await deps.crypto.verifyP256(key, signed, sig))) return undefined;
-  // A removed device can still sign, so its batches count only if a current writer passes them on.
+  // A removed device can still sign new batches, so its batches count only if a current writer forwards them.
   const isVouchedFor =
     sender === undefined ||
     (deps.device(sender) !== undefined && isWriter(deps, definition, sender));

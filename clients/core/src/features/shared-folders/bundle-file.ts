@@ -1,5 +1,5 @@
-// [FOLD-18] Defines the file format of a bundle, which contains batches of a shared folder and the chunks of the files
-// that the batches name.
+// [FOLD-18] Defines the file format of a bundle: a manifest with batches of changes to a shared folder, followed by the
+// content of the changed files.
 
 import {
   array,
@@ -47,7 +47,7 @@ export interface BundleContent {
   readonly times?: readonly number[] | undefined;
   /** Maps each file's hash to its size. */
   readonly files: ReadonlyMap<string, number>;
-  /** Returns a FOLDER_CHUNK of a file. The caller must check the hash of the result. */
+  /** Returns a file's block or its list of block hashes, numbered as in FOLDER_CHUNK. The caller must verify it. */
   get(hash: string, chunk: number): Promise<Bytes | undefined>;
 }
 
@@ -56,14 +56,14 @@ export interface UnpackedBundle extends BundleContent {
   readonly offsets: ReadonlyMap<string, number>;
 }
 
-/** Returns the offset and the length of a FOLDER_CHUNK of the file that starts at `offset`. */
+/** Returns a chunk's offset and length in the bundle, for a file of `size` bytes that starts at `offset`. */
 export function rangeOfChunk(offset: number, size: number, chunk: number): [number, number] {
   if (chunk === FOLDER_CHUNK.hashes) return [offset, hashesBytesOf(size)];
   const block = chunk - FOLDER_CHUNK.firstBlock;
   return [offset + hashesBytesOf(size) + block * blockBytesOf(size), lengthOf(size, block)];
 }
 
-/** Returns the bytes that a file adds to a bundle, apart from the file's line in the manifest. */
+/** Returns the bytes that a file adds to a bundle, apart from its entry in the manifest. */
 export function packedBytesOf(size: number): number {
   return hashesBytesOf(size) + size;
 }

@@ -20,10 +20,10 @@ import { BUNDLE_LIFE_SHARE, FOR_ON_DEMAND_DEVICES } from './limits.ts';
 const DAY_MS = 86_400_000;
 
 export interface Receipt {
-  /** `files` and `bytes` count what the computer still lacked of its index when it wrote the receipt. */
+  /** `files` and `bytes` count the folder's content that the computer still lacked when it wrote the receipt. */
   readonly files: number;
   readonly bytes: number;
-  /** The value is 1 if the computer wants a file that the bundle names but does not contain. */
+  /** The value is 1 if the computer needs a file whose change is in the bundle, but whose content is not. */
   readonly misses: 0 | 1;
 }
 
@@ -39,11 +39,13 @@ export interface Bundle {
   readonly size: number;
   readonly timeMs: number;
   /**
-   * Lists the numbers of the folder copies that the bundle is for. The list is empty if the bundle is for on-demand
-   * devices. It is undefined if the bundle is from an on-demand device, and so is for whichever computer comes first.
+   * The recipients, as the numbers that identify the computers' copies of the folder. The list is empty in a bundle for
+   * on-demand devices, such as browsers. It is undefined in a bundle from one, which any computer may apply.
    */
   readonly to: readonly number[] | undefined;
-  /** This is true if the bundle omits content that its recipients should have. */
+  /**
+   * This is true if the bundle omits content that its recipients probably have already, such as that of renamed files.
+   */
   readonly isThin: boolean;
   /** Keeps every receipt that a device has written for the bundle. `receiptsOf` returns only the valid receipts. */
   readonly claims: Map<string, Receipt & { readonly device: string; readonly copy: number }>;
@@ -76,7 +78,7 @@ export class Bundles implements RecordReader {
     return found.sort((a, b) => a.timeMs - b.timeMs);
   }
 
-  /** [FOLD-22] Returns the bundles newest first. */
+  /** [FOLD-22] Returns the bundles that computers have uploaded for devices such as browsers, newest first. */
   forOnDemandDevices(folder: string): readonly Bundle[] {
     const found = this.all(folder).filter(({ to }) => to?.length === 0);
     const senders = found.length > 0 ? this.#records.computersOf(folder) : [];
@@ -90,15 +92,15 @@ export class Bundles implements RecordReader {
   isOwn({ device, to, root, size }: Bundle): boolean {
     const { members, deviceId, authors, userId, deps } = this.#openPool;
     if (members.newestId(device) === deviceId) return true;
-    // A sign-in after months gives a device an id that cannot be traced to its former id. An on-demand device never
-    // downloads another on-demand device's bundle, so having the file shows that the bundle is its own.
+    // The bundle may be from this device's former id, which cannot be linked to its new one after a sign-in months
+    // later. Having the file proves that, because an on-demand device never downloads the bundles of another one.
     const mayBeOwn = this.isOnDemandDevice && to === undefined && authors.userOf(device) === userId;
     return mayBeOwn && deps.swarm.file(fileId(root, size))?.complete === true;
   }
 
   /**
-   * Returns the valid receipts, keyed by the number of a folder copy. Only that copy's computer can write the receipt,
-   * and for an on-demand device's bundle the computer must be a writer.
+   * Returns the valid receipts, by the number of the folder copy that has applied the bundle. A receipt must come from
+   * the computer that has this copy. For a bundle from an on-demand device, that copy must also be writable.
    */
   receiptsOf({ folder, to, claims }: Bundle): ReadonlyMap<number, Receipt> {
     const computers = claims.size === 0 ? [] : this.#records.computersOf(folder);
@@ -114,10 +116,7 @@ export class Bundles implements RecordReader {
     return this.all(folder).filter((it) => this.isOwn(it) && this.receiptsOf(it).size === 0);
   }
 
-  /**
-   * [POOL-15] Returns whether the bundle's sender is no longer in the pool, and the statement that ends the sender's
-   * log includes the bundle.
-   */
+  /** [POOL-15] Returns whether the sender is out of the pool, and its log was ended after the bundle's record. */
   isBeforeEnd({ id }: Bundle): boolean {
     const [log, seq] = recordPlace(id);
     const { chainEnds, logs } = this.#openPool;
@@ -221,13 +220,13 @@ export class Bundles implements RecordReader {
     const { size } = bundle;
     const id = fileId(bundle.root, size);
     if (files.ofEntry(bundle.id) === undefined) {
-      // [FILE-8] No person has asked for this download, so it must not use the reserved free space.
+      // [FILE-8] This download is automatic, so it must leave FREE_BYTES_RESERVED of the disk free.
       if (((await deps.platform.blobs.freeBytes()) ?? Infinity) < size + FREE_BYTES_RESERVED)
         return undefined;
       this.#offer(bundle);
       await files.fetch(bundle.id);
-      // The cache must not evict the bundle before it is applied. A bundle for on-demand devices stays evictable,
-      // because it is never consumed and may outlast its sender.
+      // The bundle is pinned in the cache until it has been applied. One for on-demand devices is not, because nothing
+      // would unpin it: they only read from it, and its sender may never withdraw it.
       if (bundle.to?.length !== 0) await deps.swarm.setKept(id, true);
     } else if (deps.swarm.transferFacts(id)?.state === 'failed') await files.fetch(bundle.id);
     if (!files.hasCome(bundle.id)) return undefined;
@@ -297,8 +296,8 @@ export class Bundles implements RecordReader {
     const { folder, to } = bundle;
     if (to?.length === 0) return 'anybody';
     const [computers, receipts] = [this.#records.computersOf(folder), this.receiptsOf(bundle)];
-    // Every writing computer is a recipient of an on-demand device's bundle, because the computer that is online may
-    // not want the bundle's file.
+    // An on-demand device's bundle is addressed to all computers with write access, because the one that happens to be
+    // online may not want the file in it.
     const waiting = computers.filter(({ number, writes }) =>
       to ? to.includes(number) && !receipts.has(number) : writes && receipts.size === 0,
     );

@@ -53,7 +53,7 @@ export class ChunkRequests {
     if (this.#isClosed) return Promise.resolve(undefined);
     return new Promise((resolve) => {
       const request: Request = { names: [folder, bytesOf(hash), chunk], bytesMax, resolve };
-      // Batches go first, because they carry the names of the files.
+      // Batches of changes go first, because they say which files exist.
       if (chunk === FOLDER_CHUNK.batch) this.#priorityLane.waiting.unshift(request);
       else this.#laneOf(request).waiting.push(request);
       this.sendSoon();
@@ -74,7 +74,7 @@ export class ChunkRequests {
     if (open.receivedBytes >= size) this.#end(request, open, open.content);
   }
 
-  /** Sends all open requests again. This is called when their answers may have been lost. */
+  /** Sends all requests in flight again. Called when their responses may have been lost with a closed connection. */
   askAgain(): void {
     for (const open of [...this.#open.values()].reverse()) this.#laneOf(open).waiting.unshift(open);
     this.#open.clear();
@@ -112,7 +112,7 @@ export class ChunkRequests {
     this.sendSoon();
   }
 
-  /** Restarts the timeout after which a silent device counts as gone. */
+  /** Restarts the timeout after which all requests fail if the other device sends nothing. */
   #awaitAnswers(): void {
     this.#cancelSilence?.();
     this.#cancelSilence =
@@ -143,7 +143,8 @@ export class ChunkRequests {
   }
 
   #openNext(lane: Lane) {
-    // Requests are gathered until half the limit is free, because a frame for each block would cost more than the block.
+    // Wait until the bytes in flight drop to half of OPEN_BYTES_MAX, so that many requests share one frame. A frame per
+    // request would cost more than the block itself.
     if (lane.openBytes > OPEN_BYTES_MAX / 2) return [];
     const chunks: (readonly [number, Bytes, Bytes, number])[] = [];
     while (this.#open.size < OPEN_REQUESTS_MAX && lane.openBytes < OPEN_BYTES_MAX) {

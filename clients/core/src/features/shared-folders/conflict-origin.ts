@@ -1,4 +1,4 @@
-// [FOLD-6] Computes the facts about a version that appear in the name of its conflict copy.
+// [FOLD-6] Computes the device name, date and hash that appear in the name of a file's conflict copy.
 
 import type { FolderContent } from '@rockpool/protocol/live';
 import type { DeviceDescription } from '../program-topics/api.ts';

@@ -1,5 +1,5 @@
-// [FOLD-27] Shows the timeline lines that say who started, ended or restored a folder. The lines are derived from all
-// records about the folder.
+// [FOLD-27] Adds the notices to the conversation that say who created, removed or restored a shared folder. They are
+// derived from all records about the folder.
 
 import { toHex } from '@rockpool/protocol';
 import type { FolderDefinition } from '@rockpool/protocol/live';
@@ -12,8 +12,7 @@ import { compareKeys, keyOf } from '../../records/timeline.ts';
 import type { FolderTransition } from '../../view/entries.ts';
 
 /**
- * A step says that a computer joined or left the folder or, without `device`, that a person turned the folder's backup
- * on or off.
+ * With `device`, a step says that this computer joined or left the folder. Without, its backup was turned on or off.
  */
 export interface FolderStep {
   readonly id: string;

@@ -17,7 +17,9 @@ import { bytesOf } from './file-chunks.ts';
 import { type FolderStep, showLines } from './folder-lines.ts';
 import { IN_BACKUP } from './limits.ts';
 
-/** Describes the directory in which a computer keeps a folder. The copy gets a new number whenever it starts from scratch. */
+/**
+ * Describes one computer's copy of a folder. `number` identifies it, and changes if it is set up again from scratch.
+ */
 export interface FolderCopy {
   readonly number: number;
   /** The time at which the copy was started. */
@@ -29,10 +31,7 @@ export interface FolderCopy {
 export interface Computer extends FolderCopy {
   /** The computer's newest device id, in hex. */
   readonly device: string;
-  /**
-   * This is true if, since the folder was last added to the backup, the computer has reported that the backup has its
-   * whole copy.
-   */
+  /** The computer has reported that all of its copy is backed up, and did so after the backup was last turned on. */
   readonly isAllBackedUp: boolean;
 }
 
@@ -66,8 +65,8 @@ export class FolderRecords {
   readonly #openPool: OpenPool;
   readonly #told: NewestRecords<FolderCopyRecord>;
   /**
-   * Records are kept per folder and user, because only the folder's definition says whose choice counts, and the
-   * definition may arrive later.
+   * Each user's newest choice of whether always-on devices may keep a folder. All users' choices are tracked, because
+   * the folder's definition, which says whose choice counts, may arrive later.
    */
   readonly #kept: NewestRecords<Kept>;
   readonly #backedUp: NewestRecords<BackedUp>;
@@ -93,7 +92,10 @@ export class FolderRecords {
     showLines(openPool, (record) => this.#readStep(record));
   }
 
-  /** [CHAT-7] Returns false in a pool that is or was this person's private chat, because later members would get the records. */
+  /**
+   * [CHAT-7] Returns whether this device may write records about folders. It may not in a pool that is or was the
+   * person's private chat, because members who join later would get those records.
+   */
   get mayWrite(): boolean {
     const { authors, userId, isMember, isSendingPaused } = this.#openPool;
     const isChat = authors.chatPeople !== undefined || authors.openedChat?.people.includes(userId);
@@ -105,7 +107,7 @@ export class FolderRecords {
     return refusalIfSilenced(this.#openPool);
   }
 
-  /** Returns the folders that the backup or a device in use keeps, keyed by folder id. */
+  /** Returns the folders that are in the backup or on an active device, by folder id. */
   folders(): ReadonlyMap<string, RecordedFolder> {
     const { members, deps, ignored, authors } = this.#openPool;
     const folders = new Map<string, RecordedFolder>();
@@ -137,8 +139,8 @@ export class FolderRecords {
   }
 
   /**
-   * Returns the names of the folders that only `device` (hex) keeps, not counting computers that have gone silent. A
-   * folder is omitted if the device has reported that the backup has all of it.
+   * Returns the names of the folders that only `device` (hex) has, ignoring computers that have not been heard from for
+   * a long time. A folder is omitted if the device has reported that all of it is backed up.
    */
   async onlyOn(device: string): Promise<readonly string[]> {
     await this.#openPool.allEntries();
@@ -184,10 +186,7 @@ export class FolderRecords {
     );
   }
 
-  /**
-   * Returns the time at which somebody removed the folder from the backup, or undefined unless that removal is the
-   * newest choice.
-   */
+  /** Returns when the folder's backup was turned off, or undefined if it is on or was never set. */
   backupEndedMs(id: string): number | undefined {
     const word = this.#backedUp.of(id);
     return word?.isOn === false ? word.timeMs : undefined;
@@ -200,8 +199,8 @@ export class FolderRecords {
   }
 
   /**
-   * Returns whether this person may add the folder to the backup. The folder's sharer may, and so may whoever removed
-   * it from the backup. An owner can overrule anybody except the sharer.
+   * Returns whether this person may turn the folder's backup on. The sharer, whose computer has written to the folder
+   * longest, may, and so may whoever turned it off. An owner may too, unless the sharer turned it off.
    */
   mayBackUp(id: string): boolean {
     const [{ userId, isOwner }, word] = [this.#openPool, this.#backedUp.of(id)];
@@ -212,16 +211,13 @@ export class FolderRecords {
     return [sharer, word.user].includes(userId) || (isOwner && word.user !== sharer);
   }
 
-  /**
-   * [FOLD-23] Returns whether this person may remove the folder from the backup, which ends the folder unless a
-   * computer has it.
-   */
+  /** [FOLD-23] Returns whether this person may turn the folder's backup off, which removes it if no computer has it. */
   mayEnd(id: string, { starter }: FolderDefinition): boolean {
     const { userId, isOwner } = this.#openPool;
     return isOwner || (starter ? toHex(starter) : this.sharerOf(id)) === userId;
   }
 
-  /** Returns the ended folders whose files are still in the backup and that this person can restore. */
+  /** Returns the removed folders whose files are still in the backup and that this person can restore. */
   ended(): readonly EndedFolder[] {
     const nowMs = this.#openPool.deps.session.nowMs();
     return this.#backedUp.all().flatMap(({ id, definition, isOn, timeMs }) => {

@@ -1,4 +1,4 @@
-// Exports the shared-folder code that an agent has in common with on-demand devices. Programs do not use this module.
+// Exports the shared-folder code that the desktop agent has in common with browsers. It is not part of the public API.
 
 export { FolderBackup, type FolderBackupState } from './backup/folder-backup.ts';
 export {

@@ -1,12 +1,12 @@
 // Defines the limits and timeouts of shared folders.
 
 /**
- * These limits apply to the open requests to one device. The byte limit applies separately to first blocks and to later
- * blocks.
+ * These limits apply to the chunk requests in flight to one device. The byte limit applies twice: once to the first
+ * blocks of files, and once to all later blocks.
  */
 export const OPEN_BYTES_MAX = 8 * 2 ** 20;
 export const OPEN_REQUESTS_MAX = 256;
-/** The direct connection is opened once the open requests reach this many bytes. */
+/** A direct connection for file transfers is opened once this many bytes are requested from one device at a time. */
 export const DIRECT_FROM_BYTES = 2 ** 20;
 /** Requests fail if the device sends nothing for this long. */
 export const SILENCE_MS = 20_000;
@@ -25,7 +25,7 @@ export const DELETIONS_LISTED_MAX = 50;
  * lack a file.
  */
 export const ON_DEMAND_COMPUTERS_MAX = 3;
-/** An on-demand device waits between these two times before it asks again for batches that it could not get. */
+/** An on-demand device retries batches that it could not fetch, with a delay that doubles from `first` to `longest`. */
 export const LIST_AGAIN_PAUSES = { firstMs: 2_000, maxMs: 60_000 };
 /** A file read on an on-demand device waits this long for a connection to a computer that is online. */
 export const CONNECTION_WAIT_MS = 15_000;
@@ -33,17 +33,16 @@ export const CONNECTION_WAIT_MS = 15_000;
 export const MANIFEST_BYTES_MAX = 16 * 2 ** 20;
 /** A bundle that nobody has confirmed is sent again after this fraction of the time for which the mailbox keeps it. */
 export const BUNDLE_LIFE_SHARE = 0.95;
-/** An on-demand device withdraws `atOnce` bundles at a time, and then pauses so that the mailbox can catch up. */
+/** An on-demand device deletes `atOnce` delivered bundles at a time, then pauses so that the mailbox can catch up. */
 export const WITHDRAWALS = { atOnce: 100, pauseMs: 3_000 };
 /**
- * Limits what a computer uploads to the mailbox for on-demand devices.
- * The computer uploads the batches if they total at most `listBytes`, and the newest files of up to `fileBytes` each
- * and `contentBytes` in all.
- * It repacks its bundles when they reach `bytesMax` or `countMax`. After several bundles in a row, each further bundle
- * waits for `pauseMs`.
- * A bundle is renewed after `lifeShare` of its lifetime in the mailbox, because the computer may be offline for a long
- * time.
- * A read on an on-demand device waits up to `waitMs` for the bundles.
+ * Limits what a computer uploads to the mailbox, so that browsers can use a folder while no computer is online.
+ * - It uploads the batches of changes if they total at most `listBytes`.
+ * - It uploads the newest files of up to `fileBytes` each, and `contentBytes` in all.
+ * - It repacks its bundles when they reach `bytesMax` or `countMax`.
+ * - After several bundles in a row, it waits `pauseMs` before each further one.
+ * - It renews a bundle after `lifeShare` of its lifetime in the mailbox, in case it then goes offline for long.
+ * - A browser's read waits up to `waitMs` for the bundles.
  */
 export const FOR_ON_DEMAND_DEVICES = {
   listBytes: 8 * 2 ** 20,
@@ -59,11 +58,10 @@ export const FOR_ON_DEMAND_DEVICES = {
 const DAY_MS = 86_400_000;
 /**
  * Limits the bundles in the backup.
- * A bundle is closed at `usualBytes`. If more than `smallCountMax` bundles are under `smallBytes`, the smaller half is
- * merged.
- * Replaced or deleted files stay for `keptMs`, but their content stays only for `shortKeptMs` while space is short.
- * The bundles of a folder that was removed from the backup are deleted after `endedMs`.
- * Another device's bundle is not touched for `youngMs`, because its batches may still follow.
+ * - A bundle is filled up to `usualBytes`. If over `smallCountMax` are under `smallBytes`, the smaller half is merged.
+ * - Replaced or deleted files stay for `keptMs`, but their content only for `shortKeptMs` while space is short.
+ * - A folder's bundles are deleted `endedMs` after its backup was turned off.
+ * - Another device's bundle is left alone for `youngMs`, because the batches that refer to its files may still follow.
  */
 export const IN_BACKUP = {
   usualBytes: 32 * 2 ** 20,
@@ -76,8 +74,7 @@ export const IN_BACKUP = {
   endedMs: 30 * DAY_MS,
   youngMs: DAY_MS,
   /**
-   * A device leaves changes to the device that is responsible for uploading them, until the backup has received nothing
-   * for this long.
+   * A device takes over the uploads that another device should make once the backup has received nothing for this long.
    */
   othersTurnMs: 600_000,
   /** An open folder lists the backup every `listingMs`, and checks every `tidyMs` for bundles that can be deleted. */

@@ -1,4 +1,5 @@
-// Starts the shared-folders plugin for each pool, in the form for an agent or in the form for an on-demand device.
+// Starts the shared-folders plugin for each pool. An agent syncs folders to disk, and other devices read them on
+// demand.
 
 import type { Platform } from '../../base/ports.ts';
 import { succeeded } from '../../base/result.ts';
@@ -15,14 +16,14 @@ import { Bundles } from './bundles.ts';
 import { FolderRecords } from './folder-records.ts';
 import { OnDemandFolders } from './on-demand/on-demand-folders.ts';
 
-/** What an agent's folders need from a pool, apart from their topic. */
+/** Gives an agent's shared folders access to a pool's records, mailbox and backup. */
 export interface FolderMail extends BackupDeps {
   /** The pool id is in hex. */
   readonly pool: string;
   readonly bundles: Bundles;
   /** Returns the size of the largest file that the pool's mailbox currently accepts, or undefined if the mailbox is off. */
   fileBytesMax(): number | undefined;
-  /** Returns the members' devices (hex) that cannot keep a directory. */
+  /** Returns the members' browsers and phones (ids in hex), which cannot sync a folder to disk. */
   onDemandDevices(): readonly string[];
   mailbox(): MailboxFacts;
 }
@@ -33,8 +34,7 @@ interface MailboxFacts extends Pick<PoolMailbox, 'files'> {
   /** Says why the mailbox currently accepts no bundle. */
   readonly obstacle: 'unreachable' | 'noRoom' | undefined;
   /**
-   * This is the mailbox's size limit for a file, even while the mailbox is full. It is undefined until the mailbox has
-   * answered.
+   * The mailbox's size limit for a file, regardless of free space. It is undefined until the mailbox has reported it.
    */
   readonly limitBytes: number | undefined;
 }
@@ -53,7 +53,7 @@ const GATHER_MS = 100;
 const MAILBOX_USED_PERCENT_MAX = 80;
 
 export function start(engine: FeatureContext): DevicePluginOf<typeof sharedFolders, OpenPool> {
-  // A topic can have only one listener. In an agent, that listener is the code that keeps the folders on disk.
+  // Only one handler can receive the `folders` topic. An agent supplies its own, which syncs the folders to disk.
   const { topics }: PlatformWithTopics = engine.platform;
   return {
     pool: (openPool) =>

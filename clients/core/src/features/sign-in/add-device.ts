@@ -82,7 +82,7 @@ async function pairWithNewDevice(
   const committed = await attempt.receive(replyDeadline(), 'commit');
   if (!committed.ok) return committed;
   const { commit } = committed.value;
-  // A different commit means that the peer is not the device whose QR code was scanned.
+  // `commit` is a hash of the peer's keys. If it differs from that in the QR code, the peer is another device.
   if (scanned !== undefined && !equalBytes(scanned.commit, commit)) return failure('LINK_DIGITS');
   const introduction = createIntroduction(engine, state, random.bytes(32));
   const transcript: PairingTranscript = { realm, commit, introduction };

@@ -22,8 +22,8 @@ const ERRORS = {
 } as const;
 
 /**
- * Describes a device that counts towards the device limit. The name is missing, because a device without an account
- * cannot know it.
+ * Describes a device that counts towards the device limit. It has no name, because the list is shown before signing in,
+ * when device names cannot be read yet.
  */
 export interface RemovableDevice {
   readonly deviceId: Id;
@@ -35,7 +35,7 @@ export interface RemovableDevice {
    */
   readonly renewedMs?: number;
   readonly isTemporary?: true;
-  /** This is set if the device looks like the sign-in of a browser that has since deleted its data. */
+  /** Removing this device is suggested: it is temporary, or seems to be a browser that has since deleted its data. */
   readonly isSuggested?: true;
 }
 
@@ -59,8 +59,8 @@ export const signIn = {
   errors: ERRORS,
   actions: {
     /**
-     * Creates an account with the first-admin or invite link with which the page was opened. Without a name, the person gets a generated one.
-     * `isRestorable` does what `setRestorable` does, in the same prompt.
+     * Creates an account, using the invite or first-admin link that opened the page. Without `name`, one is generated.
+     * `isRestorable` also turns on the backup of the person's keys and settings, without a second passkey prompt.
      */
     createAccount: onDevice<(name?: string, isRestorable?: boolean) => Acted>({
       remote: 'here',
@@ -82,7 +82,7 @@ export const signIn = {
     acceptInvite: onDevice<(fragment?: string) => Acted<{ readonly poolId: Id }>>({
       order: 'queued',
     }),
-    /** Discards the invite, first-admin or new-device link. */
+    /** Discards the link that opened the page, whether it is an invite, a first-admin link or a new device's link. */
     dismissArrival: atOnce<() => void>(),
     /**
      * On a device without an account, shows a code (`view.linking`) until a device of the person's account adds this

@@ -1,5 +1,5 @@
-// Creates an account. This device creates the keys, the handle, the challenge and the genesis; the node only
-// provides a nonce. A first-admin token or the key of an invite admits the account.
+// Creates an account. This device creates the keys, the WebAuthn user handle and challenge, and the first chain entry
+// (the genesis); the node only provides a nonce. A first-admin token or an invite's key authorizes the sign-up.
 
 import {
   admitInput,
@@ -46,14 +46,17 @@ export interface AccountChoices {
 const REGISTER_TRIES_MAX = 3;
 
 /**
- * Keeps the keys and the salt of an account that is being created. The keys and the salt determine the user handle, and
- * an authenticator replaces a passkey with a new passkey that has the same handle.
+ * The keys and the salt of an account that is being created. They determine the WebAuthn user handle, so a retry with
+ * the same draft makes the authenticator replace the first attempt's passkey instead of adding another.
  */
 interface AccountDraft {
   readonly keys: string;
   readonly points: { readonly sign: Bytes; readonly ecdh: Bytes };
   readonly salt: Bytes;
-  /** [PER-6] The salt is derived from this key pair's public key, and so vouches for the pair. */
+  /**
+   * [PER-6] The key pair with which the first passkey decrypts the person's backup. The salt is a hash of its public
+   * key, so the signed genesis also authenticates this pair.
+   */
   readonly opener?: KeyPair;
 }
 

@@ -1,4 +1,4 @@
-// [CLI-42] Frees a place for a new device in an account that has reached the protocol's or the operator's device limit.
+// [CLI-42] Makes room for a new device in an account that has reached the protocol's or the operator's device limit.
 
 import {
   type Bytes,
@@ -27,7 +27,7 @@ import { allIdsOf } from '../account/shut-out.ts';
 import { failed, type RemovableDevice } from './api.ts';
 import { say } from './texts.ts';
 
-/** Stores the chain that `state` belongs to, because the functions below read the chain's entries. */
+/** Fetches and stores the account's chain. Call this before `removalChainEntry` or `limitFailure`, which read it. */
 export async function storeChain(
   { chains }: FeatureContext,
   ask: Ask,
@@ -37,7 +37,7 @@ export async function storeChain(
   return read === 'ok' || read === 'behind' ? { ok: true, value: state } : read;
 }
 
-/** Explains CHAIN_QUOTA for a new device of this user, whose chain has just been read. */
+/** Says which limit made a node refuse a new device with CHAIN_QUOTA. The user's chain must have just been fetched. */
 export function limitFailure(engine: FeatureContext, user: Ref): Failure {
   const chain = engine.chains.user(user);
   if (chain === undefined) return failed('CHAIN_QUOTA');
@@ -57,7 +57,7 @@ function isFull({ seq, chainBytes }: UserState): boolean {
   );
 }
 
-/** Returns the devices whose removal frees a place, oldest first. */
+/** Returns the devices that count towards the limit, oldest first. */
 function removableDevices(
   { session, platform }: FeatureContext,
   chain: UserChain,

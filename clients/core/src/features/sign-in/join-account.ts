@@ -1,6 +1,6 @@
-// Runs the pairing on the new device. The device waits until its code is entered, commits to its keys before it knows
-// the other device, and joins only the account on whose device the person saw the same digits. No decision depends on a
-// server.
+// Runs the pairing on the new device. Once its code is entered on another device, it sends a hash of its keys before it
+// learns anything about that device. It joins the account only if the person has seen the same digits on both screens,
+// so no server has to be trusted.
 
 import {
   type Announcement,
@@ -183,7 +183,7 @@ function addsThisDevice(
 }
 
 /**
- * Waits until the cluster knows this device and sends the chain that the other device named. The check is retried,
+ * Waits until a node accepts this device, and then fetches and checks the chain of the agreed account. This is retried,
  * because sockets break and the other device may still be submitting the chain entry.
  */
 async function confirmAccount(

@@ -46,7 +46,7 @@ export async function proveInvite(
   }
   const { pool, pub, priv } = invite;
   const { crypto, sockets } = engine.platform;
-  // The expiry is based on the current time, because the socket may have been open for days.
+  // The expiry counts from now and not from the time in `hello`, because the socket may have been open for days.
   const expiry = engine.session.nowMs() + SOCKET_PROOF_LIFE_MAX_MS / 2;
   const { realm, node, nonce } = hello;
   const proof = { realm, node, origin: sockets.origin, nonce, invite: pub, expiry };
@@ -102,8 +102,8 @@ export async function joinPool(
       if (opened.ok) return opened;
       keptLinksOf(engine).forget(toHex(invite.pool[1]));
       if (preview === 'offline' || !preview.ok) return withInviter(inviteRefused(last), invite);
-      // A full pool is refused with the same error code, but the chain of a full pool has more than POOL_MEMBERS_MAX
-      // entries.
+      // A full pool and the person's own limit on pools give the same error code. The latter is certain only if the
+      // chain has too few entries for the pool to have POOL_MEMBERS_MAX members.
       const mayBeFull = preview.value.links.length > POOL_MEMBERS_MAX;
       return mayBeFull ? failedBy(last) : withLimitExplained(engine, failedBy(last));
     }

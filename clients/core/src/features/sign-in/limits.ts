@@ -6,11 +6,14 @@ export const PAIRING_REPLY_MS = 15_000;
 export const PAIRING_CONFIRM_TRIES_MAX = 10;
 /** Adding a new device is tried at most this many times if the account's chain keeps growing in the meantime. */
 export const PAIRING_STATEMENT_TRIES_MAX = 4;
-/** The certificate of a refused sign-in is reused if it stays valid for this long, which is enough for one more prompt. */
+/**
+ * After a sign-in hits the device limit, the certificate that the passkey signed is reused if it is valid for at least
+ * this much longer. That leaves time for the prompt that removes other devices.
+ */
 export const CERTIFICATE_REMAINING_MIN_MS = 3 * 60_000;
 /**
- * The person is warned that the browser deletes its data after sign-ins on this many different days within the window.
- * The values detect a browser that deletes its data weekly.
+ * A person who has signed in anew on FORGETTING_DAYS_MIN of the last FORGETTING_WINDOW_DAYS is warned that their
+ * browser seems to delete its data. The values detect a browser that does so weekly.
  */
 export const FORGETTING_DAYS_MIN = 4;
 export const FORGETTING_WINDOW_DAYS = 45;

@@ -1,6 +1,6 @@
-// Signs in on another device with one prompt. The passkey signs the hash of a certificate that this device created, and
-// the same assertion adds the device to the account's chain. Nothing from a server is ever signed, and the chain that a
-// server sends must match the authenticator's handle.
+// Signs in on a new device with one passkey prompt. The passkey signs the hash of a certificate that this device
+// created, and that signature also adds the device to the account's chain. Nothing from a server is signed, and the
+// chain that a server sends must match the passkey's user handle.
 
 import {
   type Bytes,
@@ -95,7 +95,10 @@ export async function signInWithPasskey(
   return succeeded();
 }
 
-/** Returns the refused attempt if the person continues it before its certificate runs out, and discards the attempt otherwise. */
+/**
+ * Returns the attempt that hit the device limit, if the person is continuing it and its certificate is still valid.
+ * Otherwise deletes that attempt's keys.
+ */
 async function takeRefusedAttempt(
   engine: FeatureContext,
   lifeMs: number | undefined,
@@ -208,8 +211,8 @@ async function withOwnChain<T>(
 }
 
 /**
- * [CLI-5] The chain is accepted only if its genesis yields the handle that the authenticator returned. This rejects a
- * chain that a server forged and that merely lists the person's credential.
+ * [CLI-5] The chain is accepted only if the user handle derived from its first entry equals the passkey's. Otherwise a
+ * server could forge a chain that merely lists the person's passkey.
  */
 export function readOwnChain(
   engine: Pick<FeatureContext, 'platform'>,
@@ -228,8 +231,8 @@ export function readOwnChain(
 }
 
 /**
- * Verifies the user chain that a node shows to a device without an account. `foreign` returns the reason if the chain
- * is not this person's.
+ * Verifies the account chain that a node sends to a device that is not signed in yet. The callback `foreign` returns
+ * why the chain is not this person's, or undefined if it is.
  */
 export async function readShownChain(
   engine: Pick<FeatureContext, 'platform'>,

@@ -71,7 +71,7 @@ export function start(engine: FeatureContext): DevicePluginOf<typeof signIn> {
   };
 }
 
-/** Only the texts are replaced. The error code stays, because programs may test for it. */
+/** Gives a CHAIN_QUOTA failure the texts of DEVICE_LIMIT. Its code stays, because programs may test for it. */
 function namingDeviceLimit(added: ActionResult): ActionResult {
   if (added.ok || added.error.code !== 'CHAIN_QUOTA') return added;
   const { error } = failed('DEVICE_LIMIT');
@@ -99,7 +99,10 @@ async function checkInvite(engine: FeatureContext): Promise<void> {
   engine.arrival.refuse(arrival.invite, failureText(failure));
 }
 
-/** Nodes do not tell a stranger whether the pool exists. */
+/**
+ * Explains why an invite was refused. CHAIN_UNKNOWN is reported as an invite that has ended, because nodes do not tell
+ * a non-member whether the pool exists.
+ */
 function inviteFailed(
   engine: FeatureContext,
   invite: InviteLink,
@@ -114,10 +117,7 @@ function isOfOtherCluster({ session }: FeatureContext, { realm }: InviteLink): b
   return session.hello !== undefined && !equalBytes(session.hello.realm, realm);
 }
 
-/**
- * Returns the reason why the invite with which the page was opened admits nobody. Returns undefined if the invite is
- * valid or the page has no invite.
- */
+/** Returns a failure if the page was opened with an invite that cannot be used, and undefined otherwise. */
 export async function refuseInvite(
   engine: FeatureContext,
   given?: NodeConnection,
@@ -133,8 +133,8 @@ export async function refuseInvite(
 type Create = (connection: NodeConnection, admission: Admission) => Promise<ActionResult>;
 
 /**
- * Calls `create` if the link with which the page was opened admits a new account. If the link is an invite, its pool is
- * then joined.
+ * Calls `create` if the link that opened the page, or the server, allows a new account. If the link is an invite, its
+ * pool is then joined.
  */
 export function registerAccount(
   engine: FeatureContext,
@@ -250,7 +250,7 @@ async function acceptInvite(
     ? succeeded({ poolId: toHex(pool[1]) })
     : await joinPool(engine, arrival.invite);
   if (done.ok) engine.arrival.forget();
-  // After OFFLINE the names are kept, because the join may have succeeded although no answer came.
+  // After OFFLINE the names from the invite link stay stored, because the join may have succeeded without a response.
   else if (done.error.code !== 'OFFLINE') invitedNamesOf(engine).forget(toHex(pool[1]));
   return done;
 }

@@ -28,8 +28,8 @@ const rowSchema = map({
   profile: profileSchema,
   isRestorable: oneOf(0, 1),
   /**
-   * The envelope of the chain entry that names the paper key. The genesis is not stored or sent again, because a
-   * genesis that no node has received has used up nothing.
+   * The signed second chain entry, which adds the paper key. The first entry need not be stored: if no node received
+   * it, no invite or token was used up, and the person can simply sign up again.
    */
   change: bytesUpTo(ROW_BYTES_MAX),
 });
@@ -89,7 +89,10 @@ export async function finishAccount(
   return applyChoices(engine, unfinished);
 }
 
-/** This step also runs on resume, because the device may have stopped after the account was stored. */
+/**
+ * Turns the backup on if the person chose that, and deletes the stored sign-up. `resume` also calls this, because the
+ * device may have stopped right after signing in.
+ */
 async function applyChoices(
   engine: FeatureContext,
   { account, isRestorable }: UnfinishedAccount,

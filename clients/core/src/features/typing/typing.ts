@@ -45,7 +45,7 @@ export function start(
   };
 }
 
-/** [LIVE-3] */
+/** [LIVE-3] Announces this person's typing to one pool, and reads the other members' announcements. */
 class Typing implements Topic {
   readonly #deps: TopicDeps;
   readonly #openPool: BasePool;

@@ -36,8 +36,8 @@ export class Contents {
   #messages = new Map<string, readonly StoredRecord[]>();
   #isStandingOutdated = false;
   /**
-   * The set has the messages (record ids in hex) that have gained relations since they were read. It is undefined if
-   * all messages must be read again.
+   * The messages (record ids in hex) that have got a new relation, such as an edit, since they were cached in
+   * `#messages`. Undefined means that all messages must be read again.
    */
   #noted: Set<string> | undefined;
 
@@ -70,8 +70,8 @@ export class Contents {
   }
 
   /**
-   * Returns the most important records first: old pins and running events, then the messages from newest to oldest, and
-   * then answers.
+   * Returns the messages and relations for a welcome, the most important first: older pinned messages and unfinished
+   * events, then the recent messages from newest to oldest, then votes on older polls and RSVPs to events.
    */
   async recent(): Promise<readonly Content[]> {
     const { entries } = this.#openPool;
@@ -144,21 +144,24 @@ function answeredDate(record: StoredRecord): string | undefined {
   return body !== undefined && 'date' in body ? body.date : undefined;
 }
 
-/** A moved occurrence keeps its original date as its name, so its new start decides whether it is still to come. */
+/**
+ * Returns whether an occurrence of an event is still to come. `date` identifies the occurrence and stays the same when
+ * it is rescheduled, so the new start is compared if there is one.
+ */
 function isComing({ event }: Message, date: string): boolean {
   if (event === undefined) return false;
   return (event.changes[date]?.start ?? date) >= comingFrom(event).slice(0, date.length);
 }
 
 /**
- * Editing an event also keeps the original dates as the names of its occurrences, so the next occurrence may start days
- * after the date in its name.
+ * Returns the date from which an event's occurrences count as upcoming. An occurrence is identified by its original
+ * `date`, which can be days before its `start` once the event has been edited.
  */
 function comingFrom({ next: { date, start } }: NonNullable<Message['event']>): string {
   return date < start ? date : start;
 }
 
-/** Returns the months whose answers are read. A recurring event gathers answers for years, so only the coming months are read. */
+/** Returns the months whose RSVPs go into a welcome. Only upcoming ones do, as a recurring event has years of RSVPs. */
 function comingMonths(entry: Message): ReadonlySet<string> {
   const { event } = entry;
   if (event?.plan.repeat === undefined) return new Set();

@@ -1,5 +1,5 @@
-// [WEL-6] Removes deleted or hidden records from the welcomes, and drops the welcomes of ended invites. The work is
-// derived from the namespace's listing, so nothing is stored.
+// [WEL-6] Removes deleted or hidden records from the welcomes, and drops the welcomes of ended invites. What to drop is
+// worked out from the mailbox's listing each time, so this device stores no to-do list.
 
 import { toHex } from '@rockpool/protocol';
 import { MAILBOX_ITEMS_PER_PUT_MAX } from '@rockpool/protocol/limits';
@@ -18,7 +18,7 @@ export class WelcomeDrops {
   readonly #contents: Contents;
   /** Remembers the listed records that were found to need no deletion marker. The key is `invite/log/seq`. */
   #kept = new Set<string>();
-  /** Identifies the slices that the last run dropped. */
+  /** Identifies what the last `carryOut` asked the mailbox to drop, so that the same request is not repeated. */
   #dropped = '';
 
   constructor(components: Components, contents: Contents) {
@@ -74,10 +74,7 @@ export class WelcomeDrops {
     });
   }
 
-  /**
-   * If the welcome needs space for new messages, returns the items that are older than the recent messages and no
-   * longer belong in it.
-   */
+  /** If the welcome is full, returns the old items that can be dropped to make space for new messages. */
   async #oldIfFull(invite: Invite, listing: Listing): Promise<readonly Slice[]> {
     if (listing.messageItems < MESSAGE_ITEMS_MAX || !this.#isFilled(invite)) return [];
     const recent = await this.#contents.recent();

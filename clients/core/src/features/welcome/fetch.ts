@@ -31,7 +31,7 @@ interface Opened {
   readonly wire: WireRecord | undefined;
 }
 
-/** Resolves with false if some records must be tried again once the chains have grown. */
+/** Resolves with false if some records cannot be verified until this device has fetched newer chain entries. */
 export async function fetchWelcome(components: Components, link: KeptLink): Promise<boolean> {
   const { openPool, namespace } = components;
   // If this person has rejoined, the open pool may still have a listing from the earlier membership.
@@ -61,7 +61,7 @@ export async function fetchSharedWelcome(
   if (shared === undefined) return true;
   if (invite === undefined) return false;
   const isListed = () => welcomesIn(namespace).has(invite.seq);
-  // The listing may be older than the join.
+  // The cached listing may be from before this person joined, and so lack the welcome.
   if (!isListed()) await namespace.list();
   if (!isListed()) await forgetSecrets(openPool);
   if (!isListed() || shared.isRead) return true;
@@ -100,7 +100,7 @@ async function read(
   const opened = await Promise.all(opening);
   const receive = async (layer: Layer) => {
     const wires = distinct([...wiresOf(opened, 'headers'), ...wiresOf(opened, layer)]);
-    // Second logs are received first, because they say how to read the other logs.
+    // Records of second logs go first, because edits and settings affect how the messages of first logs are shown.
     const second = await openPool.peers.sync.receive(
       wires.filter(({ record }) => isOfSecondLog(record)),
     );

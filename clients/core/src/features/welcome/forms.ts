@@ -20,7 +20,7 @@ import { decoded, TAG_BYTES } from '../../mailbox/forms.ts';
 import type { Namespace, Stream } from '../../mailbox/namespace.ts';
 import type { Invite } from './invites.ts';
 
-/** A welcome stream's name has this prefix where other streams' names have the id of their key. */
+/** Starts the name of each welcome stream. The names of other mailbox streams start with the id of their key. */
 const PREFIX = utf8('rockpool/welcome');
 /** Streams are split into pages, because a stream has at most 256 ranges and the records of a welcome are not consecutive. */
 const PAGE_SEQS = 256;
@@ -81,10 +81,7 @@ export function seqsIn({ stream, page }: WelcomeStream): readonly number[] {
 export class Listing {
   readonly streams: readonly WelcomeStream[];
   readonly #byLog: ReadonlyMap<string, readonly WelcomeStream[]>;
-  /**
-   * The set has the records whose deletion markers this device is about to upload. The key is the log's tag in hex and
-   * the seq.
-   */
+  /** The records whose deletion markers this device is about to upload, each as `<log tag in hex>/<seq>`. */
   readonly #marked = new Set<string>();
 
   constructor(streams: readonly WelcomeStream[] = []) {

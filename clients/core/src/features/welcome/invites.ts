@@ -1,4 +1,5 @@
-// [WEL-3] to [WEL-6] Derives from the chains and the pool's rules how the welcome of an invite is treated.
+// [WEL-3] to [WEL-6] Decides for each invite whether its welcome gets new records, whether it includes messages, and
+// when it ends. The inputs are the chains and the pool's history setting.
 
 import {
   type Bytes,
@@ -23,12 +24,12 @@ export interface Invite {
   readonly seq: number;
   readonly hash: Bytes;
   readonly key: Bytes;
-  /** This is the time that the invite's author signed. */
+  /** The creation time, as stated and signed by the invite's author. */
   readonly time: number;
   /** The invite's welcome ends at this time. */
   readonly expiry: number;
   readonly hides: boolean;
-  /** Returns the name that a log has in this invite's welcome. */
+  /** Returns the tag (an HMAC of the log's key) that identifies a log in the stream names of this invite's welcome. */
   tagOf(logKey: string): Bytes;
 }
 
@@ -81,8 +82,8 @@ function invitesWithWelcome(components: Components) {
 }
 
 /**
- * Returns the invites whose welcomes may get new records. Multi-person invites have priority, so that inviting people
- * one by one does not displace a posted link.
+ * Returns up to WELCOMES_MAX invites whose welcomes may get new records. Multi-person invites have priority, so that a
+ * link posted to a group keeps its welcome when many single-use invites follow.
  */
 export function invitesToFill(components: Components): readonly Invite[] {
   const { openPool } = components;
@@ -113,8 +114,8 @@ export function leaversSince(openPool: OpenPool, invite: Invite): readonly Ref[]
 }
 
 /**
- * People who left voluntarily do not count. They could rejoin with the link, so its welcome reveals nothing that is
- * withheld from them.
+ * People who left voluntarily do not count as removed. They could rejoin with the invite link anyway, so its welcome
+ * may keep getting new messages.
  */
 function wasAnybodyRemovedSince(openPool: OpenPool, invite: Invite): boolean {
   const { chains } = openPool.deps;

@@ -1,5 +1,5 @@
-// [WEL-7] Stores the keys of the invite links whose welcomes this device has not read yet, because a page may stop
-// right after joining.
+// [WEL-7] Stores the key of an invite link until this device has decrypted the link's welcome, because the tab may be
+// closed right after joining.
 
 import {
   bytes,

@@ -17,7 +17,7 @@ import { MESSAGE_ITEMS_MAX, WELCOME_PUT_BYTES } from './limits.ts';
 
 type Due = Content & { readonly place: ReturnType<typeof placeOf> };
 
-/** Makes one request, if one is due. Resolves with whether there may be more to do. */
+/** Uploads one batch of the records that a welcome lacks. Resolves with false if there was nothing to upload. */
 export async function uploadSome(
   components: Components,
   contents: Contents,
@@ -38,8 +38,8 @@ export async function uploadSome(
     const all = [...first, ...(withHistory.includes(invite) ? recent : []), ...last];
     const due = nextDue(components, invite, listings.get(invite.seq) ?? new Listing(), all);
     if (due.length === 0) continue;
-    // The chains of former members are read first. Nodes do not report their new chain entries, and no mailbox key
-    // names their revocations.
+    // A revocation in a former member's chain must stop the upload. Neither the nodes nor the mailbox keys would tell
+    // this device of one, so those chains are fetched first.
     await chains.read(leaversSince(components.openPool, invite));
     await put(components, invite, due);
     return true;
@@ -55,7 +55,8 @@ function nextDue(
 ) {
   const { openPool, counts } = components;
   const tagFor = ({ logKey }: StoredRecord) => invite.tagOf(logKey);
-  // A map removes duplicates, because the same header may be needed to connect both a name and a message to their log.
+  // The map removes duplicates: `all` can have a header twice, if both a member's name and a message need it to be
+  // verified against their log.
   const due = new Map<string, Due>();
   let messages = listing.messageItems;
   let bytes = 0;
@@ -95,7 +96,7 @@ function lifeMsOf(
 async function put(components: Components, invite: Invite, due: readonly Due[]): Promise<void> {
   const { openPool, namespace, keys, counts } = components;
   const { platform } = openPool.deps;
-  // The key encrypts nothing here. Getting the key refreshes the chains in which another device knows of a revocation.
+  // The mailbox key is requested only for a side effect: this fetches any revocation that another device has seen.
   const key = await keys.forEncryption(FOR_ALL);
   const secret = platform.random.bytes(SECRET_BYTES);
   const encryptedSecret = await platform.crypto.encrypt(invite.key, secret, secretInfo(invite));

@@ -44,7 +44,7 @@ class WelcomeInPool implements PoolPlugin, NamespaceUser, ScheduledPool {
   readonly #reading: Task;
   readonly #chains: FreshChains;
   #staleIds: readonly Id[] = [];
-  /** `due` counts the events that may have caused work, and `done` counts the events whose work is finished. */
+  /** `due` counts the requests to update the welcomes, and `done` those that finished updates have covered. */
   readonly #counts = { due: 0, done: 0 };
   #partialFetches = 0;
 
@@ -72,7 +72,7 @@ class WelcomeInPool implements PoolPlugin, NamespaceUser, ScheduledPool {
     return this.#staleIds.length > 0 ? { staleInviteIds: this.#staleIds } : {};
   }
 
-  /** The result is cached, because it checks every member's chain, which is too slow to do for each view. */
+  /** Caches the invites whose welcomes get no more updates. Checking every member's chain is too slow for each view. */
   #findStale(): void {
     const before = this.#staleIds;
     this.#staleIds = reuseIfEqual(
@@ -118,7 +118,10 @@ class WelcomeInPool implements PoolPlugin, NamespaceUser, ScheduledPool {
     return this.#writing.isPending || this.#reading.isPending;
   }
 
-  /** Never returns true, because true makes the app remind the person of an unsent message. */
+  /**
+   * Returns undefined ("not known yet") while a welcome is being updated. True would make the app warn the person of an
+   * unsent message, although a welcome has only copies.
+   */
   hasUnsent(): false | undefined {
     const isDue =
       this.#counts.done < this.#counts.due && this.#namespace.components.service.mayExist;
@@ -174,8 +177,8 @@ class WelcomeInPool implements PoolPlugin, NamespaceUser, ScheduledPool {
       while (await uploadSome(components, this.#contents, this.#chains))
         if (!this.#namespace.isReady) return;
     } catch (cause) {
-      // A full mailbox is not treated as a failure, because the pool must be able to sleep meanwhile. The next event
-      // retries the upload.
+      // A full mailbox is ignored, because a failed task is retried and would keep the idle pool from sleeping. The
+      // pool's next event starts the upload again.
       if (!(cause instanceof NotNow && cause.reason === 'full')) throw cause;
     }
     this.#findStale();

@@ -40,8 +40,8 @@ export interface Encryption {
 }
 
 /**
- * [CON-6] An unused slot is filled with random bytes that are encrypted like a real key. Plain random bytes would stand
- * out, because a slot begins with a curve point.
+ * [CON-6] A whisper has a fixed number of slots, each with its key encrypted for one device. An unused slot gets an
+ * encrypted dummy key. Plain random bytes would stand out, because a real slot begins with a curve point.
  */
 export async function encryptWhisper(
   { crypto, random }: Pick<Platform, 'crypto' | 'random'>,

@@ -7,7 +7,7 @@
 export const WRAP_DELAY_MS = 2_000;
 export const WRAP_DELAY_MAX_MS = 3_600_000;
 /**
- * A device that was added within this time before a whisper may have no slot in the whisper, so the device gets a
- * wrapped key.
+ * The author of a whisper may not have known of a device that was added less than this long before. Such a device may
+ * be unable to decrypt the whisper, so the whisper's key is wrapped for it separately.
  */
 export const UNHEARD_DEVICE_MS = 24 * 3_600_000;

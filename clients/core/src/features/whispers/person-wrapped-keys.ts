@@ -1,5 +1,5 @@
-// [PER-9] Encrypts the key of each whisper from this device to the recipient's person key, because the recipient may
-// come back with another device.
+// [PER-9] Also encrypts the key of each whisper that this device sends to the recipient's person key, which belongs to
+// the account and not to a device. The recipient can then read the whisper after signing in on a new device.
 
 import { type Bytes, concatBytes, toHex, utf8 } from '@rockpool/protocol';
 import { MAILBOX_ITEM_LIFE_MAX_MS } from '@rockpool/protocol/limits';
@@ -27,8 +27,8 @@ export class PersonWrappedKeys {
   }
 
   /**
-   * All whispers and wrapped keys must have been read before this call. A key that cannot be written now because of the
-   * servers stays due.
+   * Writes a `personGrant` record for each of this device's recent whispers that lacks one. All whispers and wrapped
+   * keys must have been loaded first. If the servers do not answer, the next call tries again.
    */
   async writeDue(): Promise<void> {
     const openPool = this.#openPool;
@@ -90,7 +90,7 @@ export class PersonWrappedKeys {
     return [];
   }
 
-  /** Returns the wrapped keys to try again, if this device has got more of the person's keys. */
+  /** If this device has got a new person key, returns the `personGrant` records that it could not decrypt before. */
   takeUnopened(): readonly StoredRecord[] {
     if (this.#pairs === this.#openPool.personKeys.pairs) return [];
     this.#pairs = this.#openPool.personKeys.pairs;

@@ -54,8 +54,8 @@ export class WhisperKeys {
    */
   readonly #unopened = new Map<string, { readonly position: Position; readonly tag: string }>();
   /**
-   * Keeps the unwrapped keys, by the whisper's tag (hex) and then by the user who wrapped the key. Keys are kept per
-   * user because anybody can name any tag.
+   * Maps a whisper's tag (hex), and then the user who wrapped the key, to the unwrapped key. Any member can send a key
+   * for any tag, so one user's wrong key must not replace another's right one.
    */
   readonly #unwrapped = new Map<string, Map<string, Bytes>>();
   /**
@@ -63,7 +63,7 @@ export class WhisperKeys {
    * another device of this person, instead of the key in their slot.
    */
   readonly #openedLate = new Set<string>();
-  /** Maps a log key to the result of `endOf`. */
+  /** Maps a log key to the length of that log up to its newest whisper or wrapped key. */
   readonly #ends = new Map<string, number>();
 
   constructor(openPool: OpenPool) {
@@ -242,7 +242,10 @@ export class WhisperKeys {
     return { key, ...source, author, isOwn, contexts };
   }
 
-  /** If the store fails, the key is found in the same way at the next start. */
+  /**
+   * Stores a whisper's key, and shares it with the person's other devices. The write is not awaited, because if it
+   * fails, the next start decrypts the key again.
+   */
   #keep({ id }: StoredRecord, key: Bytes): void {
     const { deps, values } = this.#openPool;
     deps.writer.putUnawaited(rowKeys.whisperKey(id), key);
@@ -261,9 +264,9 @@ export class WhisperKeys {
   }
 
   /**
-   * Returns the seq of the other person's chain for which a whisper was encrypted. Only the device that wrote the
-   * whisper knows the seq, so other devices estimate it from the whisper's time. The estimate is too high if the writer
-   * could reach no server, or ran 0.2.0, which neither refreshes the chain first nor stores the seq.
+   * Returns the seq of the newest entry in the other person's chain that the whisper's writer knew, which tells which
+   * devices got a key. Only the writer stores that seq, so other devices estimate it from the whisper's time. The
+   * estimate is too high if the writer was offline, or ran 0.2.0, which neither refreshes the chain nor stores the seq.
    */
   async #encryptedFor(
     { header }: StoredRecord,
@@ -276,8 +279,8 @@ export class WhisperKeys {
     if (decoded?.ok) return { seq: decoded.value.seq, timeMs: header.ms };
     const chainEntries = authors.chainOf(other)?.entries ?? [];
     const writer = members.newestId(toHex(header.device));
-    // A writer that has announced its program version wraps the keys of the whispers that it stored under 0.2.0 by
-    // itself.
+    // A whisper from 0.2.0 may be readable only by the recipient's first device. That is no concern if the writer is
+    // another device that has announced its version: it was updated, and wraps the keys of its old whispers itself.
     const mayBeOldest =
       authors.userOf(writer) === userId &&
       (writer === deviceId || programs.view(writer).version === undefined);

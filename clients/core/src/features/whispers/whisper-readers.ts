@@ -18,8 +18,8 @@ export interface KeyRecord {
    */
   readonly sureSeq?: number;
   /**
-   * This is true if release 0.3.0 showed a delivery status based on the estimate. An update never retracts a delivery
-   * status, but keys are wrapped according to `sureSeq`.
+   * This is true if release 0.3.0 decrypted the whisper on this device. The delivery status then relies on `seq`, as in
+   * 0.3.0, so that an update cannot turn "delivered" back into "undelivered". Wrapping keys still relies on `sureSeq`.
    */
   readonly isOf030?: boolean;
   /** The time at which the whisper was written. Device keys that had expired by then got no slot. */
@@ -93,7 +93,10 @@ export class WhisperReaders {
   }
 }
 
-/** Returns whether the device (hex) has a slot in the key record. After a renewal, a device still has its previous keys. */
+/**
+ * Returns whether the key record was encrypted to the device (hex). The device's keys from before its last renewal
+ * count too, because it still has them.
+ */
 export function canDecrypt(chain: UserChain, device: string, keyRecord: KeyRecord): boolean {
   const former = deviceRevocations(chain).formerOf.get(device) ?? device;
   const entry = newestState(chain).devices.find(({ id }) => toHex(id) === former);
@@ -114,7 +117,7 @@ export function wasKnownToWriter(
   const knownSeq = keyRecord.sureSeq ?? keyRecord.seq;
   if (arrivedSeq > knownSeq || keyRecord.timeMs === undefined) return arrivedSeq <= knownSeq;
   const ids = withFormerIds(deviceRevocations(chain), device);
-  // The writer gave no slot to keys that looked expired because it had not seen their extension.
+  // The writer skipped devices whose keys had expired in its copy of the chain, even if they had been extended since.
   const { devices } = chain.states[knownSeq] ?? newestState(chain);
   const known = devices.findLast(({ id }) => ids.includes(toHex(id)));
   return known !== undefined && known.expiry > keyRecord.timeMs;

@@ -83,7 +83,7 @@ class Whispers implements PoolPlugin, PrivateMessages, RecordReader {
     if (unlocked.length > 0) logs.reader.showAt(unlocked).catch(onReadFailed);
   }
 
-  /** Whispers are written in the order of the calls, although a node may answer the second call's request first. */
+  /** Writes are queued to keep whispers in order, because each first fetches a chain, which may take any time. */
   write(...whisper: Parameters<PrivateMessages['write']>): Promise<Id | undefined> {
     return this.#writes.run(() => this.#write(...whisper));
   }
@@ -202,8 +202,8 @@ class Whispers implements PoolPlugin, PrivateMessages, RecordReader {
           canDecrypt(chain, device, keyRecord) && holders.has(device, ...keyRecord.position),
       ),
     );
-    // A delivery reported by a third device does not say which of the recipient's devices has the whisper, so all of
-    // those devices must have a key.
+    // When a third device reports the delivery, it does not say which of the recipient's devices got the whisper. Such
+    // a report therefore counts only if all of the recipient's devices can decrypt the whisper.
     const devices = newestState(chain).devices.map(({ id }) => toHex(id));
     const inUse = devices.filter((device) => deviceInUse(device) === device);
     const isOnAny = keyRecords.some(

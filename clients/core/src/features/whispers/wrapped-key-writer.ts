@@ -1,6 +1,5 @@
-// [CON-8] When a person with whom this person has whispered adds a device, writes wrapped keys that let the new device
-// read those whispers. That person's other devices would share the keys too, but they may be lost, or may never be
-// online together with the new device.
+// [CON-8] When the other party of a whisper adds a device, wraps the whisper's key for that device. The party's older
+// devices would share the key too, but they may be lost, or never be online at the same time as the new device.
 
 import { SerialQueue } from '@rockpool/async/serial-queue';
 import type { SecondBodies } from '@rockpool/protocol';
@@ -42,7 +41,8 @@ export class WrappedKeyWriter {
     const { members } = openPool;
     await openPool.allEntries();
     if (openPool.scope.isClosed || !openPool.isMember || openPool.isSendingPaused) return;
-    // A former member wraps no keys for this person's new devices, so this device does that instead.
+    // Normally each party of a whisper wraps its key for the other's new devices. If the other party has left the pool,
+    // this device wraps the key for this person's own devices instead.
     const readerOf = ({ other }: OpenedWhisper) =>
       members.all().has(other) ? other : openPool.userId;
     for (const [user, all] of Map.groupBy(this.#keys.readers.all(), readerOf)) {
@@ -76,7 +76,7 @@ export class WrappedKeyWriter {
       });
     }
     return all.filter(({ position, isOwn }) => {
-      // A wrapped key beyond the confirmed end of its log is passed on to nobody, so it does not count.
+      // An unconfirmed record, written by a since removed device, is synced to nobody, so its wrapped key is ignored.
       const [whisper, ...wrappedKeys] = this.#keys.readers.keyRecordsOf(position);
       const passedOn = wrappedKeys.filter((it) => !authors.isUnconfirmed(it.position));
       const keyRecords = whisper === undefined ? [] : [whisper, ...passedOn];
@@ -93,8 +93,8 @@ export class WrappedKeyWriter {
 }
 
 /**
- * Resolves with the id of the record's entry, once this device has decrypted the record in the same way as records from
- * others.
+ * Appends an encrypted record to this device's second log. Resolves with the entry's id once this device has decrypted
+ * the record again, as it does with received ones.
  */
 export async function writeEncrypted(
   openPool: OpenPool,

@@ -16,12 +16,12 @@ export interface AccountHistory {
   readonly renewed: ReadonlyMap<Id, Id>;
   /** Maps each device that has extended its sign-in to the time of its last extension. */
   readonly extendedMs: ReadonlyMap<Id, number>;
-  /** Maps each device to its position among the slots of a whisper. */
+  /** Maps each device to the index of its slot in a whisper, which has one slot with an encrypted key per device. */
   readonly slotPlace: ReadonlyMap<Id, number>;
   readonly passkeyAddedMs: ReadonlyMap<Id, number>;
   /**
-   * Maps each device to the passkey with which it signed in. A device that the paper key added is mapped to the passkey
-   * that was created just before.
+   * Maps each device to the passkey with which it signed in. A sign-in with the paper key usually creates a passkey
+   * first, and the device is then mapped to that one.
    */
   readonly passkeyOfDevice: ReadonlyMap<Id, Id>;
   /** The set has the devices and passkeys that the paper key added. */
@@ -82,13 +82,14 @@ function readHistory(chain: UserChain): AccountHistory {
     }
     if (statement.kind === 'device.extend') {
       extendedMs.set(toHex(statement.device), time);
-      // [USR-25] If former keys extend their own sign-in, somebody else has them, so they must be shown as a separate
-      // device.
+      // [USR-25] A device does not extend keys that it has replaced. If such keys are extended, somebody has a copy of
+      // them, so they must be listed as a separate device.
       renewed.delete(toHex(statement.device));
     }
     if (statement.kind === 'user.change' || statement.kind === 'device.extend') continue;
     const device = toHex(deviceId(statement.device.sign));
-    // [CON-6] A device that has extended its sign-in keeps its slot, however many devices are added after it.
+    // [CON-6] New devices take the key slots of whispers round-robin, but skip the slot of any active device that has
+    // extended its sign-in.
     const { devices = [], timeMs = 0 } = chain.states[seq] ?? {};
     const kept =
       extendedMs.size === 0

@@ -107,8 +107,8 @@ export class Chains {
   }
 
   /**
-   * Returns the pools whose chains are stored here, except the person's own pool. `pool` may still find that one of the
-   * chains is damaged.
+   * Returns the pools whose chains are stored here, except the person's own pool. The chains are not validated yet, so
+   * `pool(ref)` may return undefined for a damaged one.
    */
   poolRefs(): readonly Ref[] {
     return this.#pools.refs();
@@ -173,7 +173,7 @@ export class Chains {
   }
 
   /**
-   * Asks about many chains in one request, if the nodes support that. Pass the returned pages to `refreshUser` and
+   * Fetches the first page of new entries for many chains in one request. Pass the returned pages to `refreshUser` and
    * `refreshPool`.
    */
   firstPages(
@@ -186,8 +186,8 @@ export class Chains {
   }
 
   /**
-   * Fetches in bulk the user chains that the given pool chain entries cite. A chain that fails here is requested again
-   * for the entry that needs it.
+   * Prefetches, in bulk, the user chains of the authors of the given pool chain entries. Failures are ignored, because
+   * a missing chain is requested again when its entry is verified.
    */
   async readAuthors(chainEntries: readonly StoredChainEntry[]): Promise<void> {
     const lacking = new Map<string, Ref>();
@@ -248,8 +248,8 @@ export class Chains {
   }
 
   /**
-   * Adds a chain entry that a node pushed, with the chain of a new member as evidence. Both are verified like fetched
-   * entries. Returns false if the chain must be fetched, because it is not stored here or lacks earlier entries.
+   * Verifies and adds a chain entry that a node pushed. If a new member wrote the entry, `evidence` is that member's
+   * user chain. Returns false if the chain must be fetched, because it is not stored here or lacks earlier entries.
    */
   async addPushedChainEntry(
     name: ChainName,
@@ -305,8 +305,8 @@ export class Chains {
   }
 
   /**
-   * Compares the pool's head with a peer's head. A different hash for a stored chain entry is only a claim: anybody can
-   * invent a hash, and only a signed entry proves a second history.
+   * Says how a peer's head relates to this device's copy of the pool's chain. 'other' means a different hash at a known
+   * seq. That proves no fork, because anybody can invent a hash; only a signed entry does.
    */
   comparePeerHead(ref: Ref, head: Head): 'same' | 'older' | 'newer' | 'other' {
     const chain = this.pool(ref);

@@ -16,11 +16,11 @@ export interface Revocation {
 
 export interface DeviceRevocations {
   /**
-   * [USR-23] Contains the ids that a chain entry revokes, their former ids, and every device that any of those ids
-   * added afterwards.
+   * [USR-23] Has all revoked device ids: those that a chain entry names, the ids that those devices had before a
+   * renewal, and any device that was added with keys that were already revoked.
    */
   readonly ended: ReadonlyMap<Id, Revocation>;
-  /** Maps each id that a device added to the account without a passkey to the id of that device. */
+  /** For each device id that was authorised by another device instead of a passkey, gives the id of that device. */
   readonly addedBy: ReadonlyMap<Id, Id>;
   /** Maps each id that a renewal created to the device's previous id. */
   readonly formerOf: ReadonlyMap<Id, Id>;
@@ -44,8 +44,8 @@ export function deviceRevocations(chain: UserChain): DeviceRevocations {
 }
 
 /**
- * [PER-2] Returns whether keys with this expiry were still valid at the newest revocation. Keys that had expired by
- * then may still be on the removed device, from before the device signed in again.
+ * [PER-2] Returns whether device keys with this expiry were still valid at the account's newest revocation. Keys that
+ * had expired by then are not trusted, because the removed device may still have them from an earlier sign-in.
  */
 export function outlastsRevocations(chain: UserChain | undefined, expiry: number): boolean {
   return (

@@ -11,7 +11,7 @@ export type Fetched =
   | {
       readonly ok: true;
       readonly value: readonly StoredChainEntry[];
-      /** This is the head of the servers' chain, and is set only if that chain ends before `from`. */
+      /** The head of the servers' chain. It is set only if that chain ends before the first requested seq. */
       readonly head?: Head;
       readonly isDeleted: boolean;
     }
@@ -55,8 +55,8 @@ export async function fetchChainEntries(
 }
 
 /**
- * The map's keys are chain ids in hex. The page of an unchanged chain has no entries. A chain without a page must be
- * fetched separately.
+ * Maps a chain's id (hex) to the first page of its new entries, which is empty if the chain is unchanged. A chain that
+ * is missing from the map must be fetched separately.
  */
 export type FirstPages = Map<string, Extract<ServerFrame, { type: 'chain' }>>;
 

@@ -9,8 +9,8 @@ import type { UserChain } from './stored-chain.ts';
 export const PAPER_KEY: Id = 'paperKey';
 
 /**
- * Maps each device and passkey that the paper key added, directly or indirectly, to the seq of the chain entry that the
- * paper key signed.
+ * Finds each device and passkey that goes back to a use of the paper key, directly or indirectly. Maps its id to the
+ * seq of the chain entry that the paper key signed in that use.
  */
 export function readPaperKeyUses({ entries: chainEntries }: UserChain): ReadonlyMap<Id, number> {
   const uses = new Map<Id, number>();

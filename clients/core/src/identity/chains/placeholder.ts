@@ -1,6 +1,6 @@
-// [CLI-45] Recognises placeholder credentials. Nodes require a passkey in each genesis, so an account created without a
-// passkey has a placeholder there. The placeholder's private key signs the chain entry that names the paper key, and is
-// then discarded.
+// [CLI-45] Recognises placeholder passkeys. Nodes require a passkey in the first entry of an account's chain, so an
+// account that is created with only a paper key puts a placeholder there. The placeholder's private key signs the chain
+// entry that adds the paper key, and is then discarded.
 
 import {
   type Bytes,
@@ -18,8 +18,9 @@ const FIRST_CHAIN_ENTRIES = 2;
 const read = new WeakMap<UserChain, { readonly length: number; readonly isFound: boolean }>();
 
 /**
- * Returns whether the account still has its placeholder. The id alone is not enough, or a thief could hide a passkey
- * under that id. A credential that has signed again is no placeholder either, because somebody has its key.
+ * Returns whether the account still has the placeholder with which it was created. Comparing ids is not enough, because
+ * a thief could add a real passkey under that id to hide it. If the credential has signed anything since the account
+ * was created, somebody has its private key, so it counts as a real passkey too.
  */
 function hasPlaceholder(chain: UserChain): boolean {
   const { length } = chain.entries;
@@ -50,8 +51,8 @@ export function passkeysOf(chain: UserChain): UserState['credentials'] {
 }
 
 /**
- * Returns whether the account can do without passkeys. That needs a placeholder, because nodes allow the last
- * credential to be removed only when the account is closed.
+ * Returns whether all passkeys may be removed, leaving only the paper key. The account needs a placeholder for that,
+ * because nodes refuse to remove the last credential of an account that stays open.
  */
 export function isPaperKeyEnough(chain: UserChain): boolean {
   return newestState(chain).recovery !== undefined && hasPlaceholder(chain);

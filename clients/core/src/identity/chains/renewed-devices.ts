@@ -1,4 +1,4 @@
-// Detects which devices in an account's chain are only the former keys of another device.
+// Tells a key renewal from a new device. Both appear in an account's chain as a `device.add` entry.
 
 import { type Bytes, findDevice, peekUserStatement, toHex } from '@rockpool/protocol';
 import { DEVICE_RENEWAL_MS } from '../limits.ts';
@@ -6,7 +6,7 @@ import type { UserChain } from './stored-chain.ts';
 
 /**
  * Returns the device (hex) whose keys the chain entry at `seq` replaces, or undefined if the entry adds a separate
- * device. A device renews itself only shortly before it expires, and then adds a device of its own kind.
+ * device. The entry is a renewal if its signer is about to expire and the new keys are for the same kind of device.
  */
 export function renewedBy(
   { entries: chainEntries, states }: UserChain,

@@ -18,7 +18,10 @@ import type { Ask } from '../../net/session/node-request.ts';
 import type { Chains } from './chains.ts';
 import { newestState, type PoolChain, type UserChain } from './stored-chain.ts';
 
-/** One frame carries at most this many bytes of chain entries and evidence. The frame limit itself is twice this size. */
+/**
+ * An `offer` frame carries at most this many bytes of chain entries and evidence (the entries of their authors' chains
+ * that verify them). This is half of the size limit for frames.
+ */
 const OFFER_BYTES_MAX = EVIDENCE_BYTES_MAX;
 
 /** The delay that a busy server asks for is clamped to this range. */
@@ -62,9 +65,9 @@ function includesChainEntry(chain: UserChain | PoolChain, seq: number, hash: Byt
 }
 
 /**
- * Finds the first chain entry that the servers lack, when they do not send the chain because they lack it or do not
- * list this person as a member. The search is binary: CHAIN_STALE means that the servers have later entries, and
- * CHAIN_CONFLICT that they lack earlier entries.
+ * Finds the first chain entry that the servers lack, by binary search. This is needed if their head is unknown, because
+ * they have lost the chain or this person's membership. Each step offers entries: CHAIN_STALE means that the servers
+ * have later ones, and CHAIN_CONFLICT that they lack earlier ones.
  */
 async function findFirstMissing(
   ports: RestorePorts,
@@ -137,8 +140,8 @@ function offerFrame(
 }
 
 /**
- * Returns the evidence for new pool chain entries: the entries of their authors' chains up to the cited heads, except
- * those that earlier entries of the pool already cite.
+ * Returns what the servers need to verify the given pool chain entries: each author's user chain up to the cited head.
+ * The part that earlier entries of the pool already cite is left out.
  */
 function evidenceOf(
   chains: Chains,
@@ -200,8 +203,9 @@ export async function restoreChains(all: RestorePorts, user: Ref | undefined): P
 }
 
 /**
- * [CLI-30] Outside a grace period, offers the servers the first chain entries that they lack. The servers append only
- * the entries that revoke something. Resolves with true if the servers report that they still lack entries.
+ * [CLI-30] Offers the servers the first chain entries that they lack. This is for use outside the grace period that
+ * follows a restore of the servers, when they accept only entries that revoke something. Resolves with true if the
+ * servers still lack entries.
  */
 export async function showLostChainEntries(
   all: RestorePorts,
@@ -212,7 +216,7 @@ export async function showLostChainEntries(
   const chain = name === 'user' ? ports.chains.user(ref) : ports.chains.pool(ref);
   if (chain === undefined) return false;
   const head = ports.isUnknownDevice ? undefined : ports.chains.serverHead(name, ref);
-  // The servers have all chain entries before `from`, and lack one of the entries that were offered at `lacking`.
+  // Binary search: the servers have all entries before seq `from`, and lack one in the batch that starts at `lacking`.
   let from = typeof head === 'object' && includesChainEntry(chain, ...head) ? head[0] + 1 : 0;
   let lacking = chain.entries.length;
   while (from < lacking) {

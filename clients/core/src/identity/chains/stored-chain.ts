@@ -68,8 +68,8 @@ function storedPoolChainEntryValidator(authorAt: AuthorAt): Validate<PoolState> 
 }
 
 /**
- * The value is 'fits' if all entries extend the chain. Otherwise `fork` is a validly signed entry that conflicts with a
- * stored entry.
+ * The outcome of appending entries to a chain: 'fits' if all were appended or already known, or else `fork`, a validly
+ * signed entry that conflicts with a stored one.
  */
 export type Extension = 'fits' | { readonly fork: StoredChainEntry };
 

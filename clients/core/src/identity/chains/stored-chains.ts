@@ -1,5 +1,5 @@
-// Keeps the chains of one kind on this device. A stored chain is decoded only when it is first used, because the first
-// screen needs few chains.
+// Caches this device's user chains or its pool chains. A stored chain is decoded only when it is first used, because
+// the app needs few chains to show its first screen.
 
 import {
   type Bytes,
@@ -56,7 +56,6 @@ export class StoredChains<State extends ChainPosition> {
     return chain;
   }
 
-  /** A chain without entries is not kept. */
   keep(chain: StoredChain<State>): void {
     if (chain.states.length > 0) this.#chains.set(idOf(chain.ref), chain);
   }
@@ -70,8 +69,8 @@ export class StoredChains<State extends ChainPosition> {
   }
 
   /**
-   * The entries are validated again, except for their signatures, which were verified before storing. Damaged entries
-   * are fetched again.
+   * Rebuilds a chain from its stored rows. Signatures are not checked, because they were verified before storing. The
+   * chain stops before the first damaged row, and the next refresh fetches the rest again.
    */
   #replay(id: string, rows: readonly Bytes[]): StoredChain<State> | undefined {
     let chain: StoredChain<State> | undefined;

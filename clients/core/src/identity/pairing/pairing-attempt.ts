@@ -1,6 +1,6 @@
-// Keeps the state of one pairing attempt, on either device: the received messages, the person's answer, the progress to
-// show, and the reason for a failure. Both pairing flows wait here for their next event, and every wait ends when the
-// attempt ends.
+// Keeps the state of one attempt to pair a new device with a signed-in one: the received messages, whether the person
+// has confirmed the digits, the progress to show, and the reason for a failure. The code for both sides waits here for
+// its next event, and every wait ends when the attempt ends.
 
 import {
   decodePairingBody,
@@ -78,8 +78,8 @@ export class PairingAttempt {
   }
 
   /**
-   * Accepts the person's answer while the digits are shown. The person may report a mismatch even after confirming the
-   * digits, or if no answer was requested.
+   * Records whether the person sees the same digits on both devices. While the digits are shown, a mismatch is always
+   * accepted, even after a confirmation or on a device that did not ask.
    */
   answerDigits(same: boolean): void {
     if (this.#view?.step !== 'comparing' || (same && this.#view.answered)) return;
@@ -136,7 +136,7 @@ export class PairingAttempt {
     return isOneOf(value, steps) ? success(value) : failure('LINK_ENDED');
   }
 
-  /** Waits for the person's answer. A `differ` from the other device has priority. */
+  /** Waits for the person to confirm the digits. A mismatch reported on the other device overrides a confirmation. */
   async waitForAnswer(untilMs: number): Promise<Outcome<true>> {
     const answer = await this.wait(untilMs, () => (this.#peerDiffers() ? false : this.#answer));
     if (!answer.ok) return answer;

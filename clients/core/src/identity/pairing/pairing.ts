@@ -1,4 +1,4 @@
-// Runs pairing attempts, one at a time. Public names say "linking" (`view.linking`, `cancelLinking`).
+// Runs pairing attempts, one at a time. The public API calls pairing "linking" (`view.linking`, `cancelLinking`).
 
 import type { ServerFrame } from '@rockpool/protocol';
 import type { ActionResult } from '../../base/result.ts';
@@ -56,8 +56,8 @@ export class Pairing {
   }
 
   /**
-   * A socket has only one pairing at a time. Reserves the socket for `onFrame` until the returned function is called.
-   * Returns undefined if a pairing is already running.
+   * Sends all pairing frames to `onFrame`, and blocks other pairings, until the returned function is called. Returns
+   * undefined if a pairing is already running, because a node allows only one per socket.
    */
   divert(onFrame: (frame: PairingFrame) => void): (() => void) | undefined {
     if (this.#attempt || this.#diverted) return undefined;

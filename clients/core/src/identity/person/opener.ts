@@ -1,5 +1,5 @@
-// [PER-5] Wraps and unwraps an `Opener`, which is a key pair whose private key can be unwrapped only with a passkey's
-// PRF output.
+// [PER-5] Wraps and unwraps an `Opener`: a key pair with which a passkey decrypts the account's keyring. Its private
+// key can be unwrapped only with the output of the passkey's WebAuthn PRF extension.
 
 import { type Bytes, equalBytes, taggedHash, utf8 } from '@rockpool/protocol';
 import { taggedMac } from '@rockpool/protocol/mailbox';
@@ -26,7 +26,7 @@ export interface Opener {
   };
 }
 
-/** Describes the result of a prompt for a passkey's PRF secret. `opener` is absent if the passkey yielded no secret. */
+/** The result of asking a passkey for its PRF secret. `opener`, a key pair wrapped with it, is absent if none came. */
 export interface PasskeyTrial {
   readonly credential: Bytes;
   readonly opener?: Opener;
@@ -37,7 +37,10 @@ export interface SignInSecrets {
   readonly passkey?: PasskeySecret;
   readonly trial?: PasskeyTrial;
   readonly paperKey?: KeyPair;
-  /** This is set for a new account that is to be restorable. The list is empty if the passkey yielded no secret. */
+  /**
+   * The PRF-wrapped key pairs of a new account, set only if the account's data is to be restorable on a new device. The
+   * list is empty if the passkey returned no PRF secret.
+   */
   readonly firstOpeners?: readonly Opener[];
 }
 
@@ -46,7 +49,7 @@ export function openerChallenge(point: Bytes): Bytes {
   return taggedHash('opener', point);
 }
 
-/** [PER-6] Returns the salt with which a genesis vouches for the key pair whose public key is `point`. */
+/** [PER-6] Returns the salt for an account's first chain entry that commits the entry to the public key `point`. */
 export function openerSalt(point: Bytes): Bytes {
   return openerChallenge(point).slice(0, SALT_BYTES);
 }
@@ -73,7 +76,10 @@ function checkOf(secret: Bytes, point: Bytes): Bytes {
   return taggedMac('person', secret, utf8('check'), point);
 }
 
-/** No mask is used for two keys, because the mask depends on `name`, which is the key's point or id. */
+/**
+ * Wraps or unwraps `key` by XOR with a mask derived from `secret`. A mask is never reused, because it also depends on
+ * `name`, which is the key's public point or id.
+ */
 export function masked(key: Bytes, secret: Bytes, name: Bytes): Bytes {
   return taggedMac('person', secret, utf8('wrap'), name).map((byte, at) => byte ^ (key[at] ?? 0));
 }

@@ -1,5 +1,5 @@
-// [PER-2] Provides person keys to the code that encrypts to people or decrypts what was encrypted to this person. The
-// `restore` feature supplies the keys.
+// [PER-2] Gives access to person keys: HPKE key pairs that belong to an account and not to one device, so that a new
+// device can decrypt earlier data. The `restore` feature fills in the keys and the functions.
 
 import { type Bytes, type Ref, taggedHash } from '@rockpool/protocol';
 import type { Push } from '@rockpool/protocol/push';
@@ -32,18 +32,15 @@ export class PersonKeys {
   pairs: ReadonlyMap<string, KeyPair> = new Map();
   /** This is the person key that this device chose most recently. */
   own: PersonKey | undefined;
-  /**
-   * A new device is still fetching the key pairs until this promise resolves. Reading a mailbox namespace before then
-   * would be pointless.
-   */
+  /** On a new device, resolves once `pairs` has been fetched. Nothing in the mailbox can be decrypted before then. */
   fetched: Promise<unknown> | undefined;
-  /** A new device is still fetching the shared values, which contain its list of pools, until this promise resolves. */
+  /** On a new device, resolves once the shared values, which include the person's list of pools, have been fetched. */
   listFetched: Promise<unknown> | undefined;
-  /** The time at which the device began those fetches, if it has signed in during this run. */
+  /** The time at which `fetched` and `listFetched` were started. It is set only if the device signed in in this run. */
   signedInMs = Number.NEGATIVE_INFINITY;
   /** Returns the valid keys of the given people, oldest first, or undefined if the servers have not answered in time. */
   lookUp: (users: readonly Ref[]) => Promise<readonly PersonKey[] | undefined> = async () => [];
-  /** [PER-14] Returns the pushes that an earlier device has prepared for a message in the given pool. */
+  /** [PER-14] Returns the push notifications that the person's earlier device prepared for a message in the pool. */
   preparedPushes: (pool: Ref) => Promise<readonly Push[]> = async () => [];
   /** Call this when a key pair was added, so that all pools try to decrypt with the pair and wrap their keys for it. */
   readonly changed: () => void;

@@ -1,5 +1,5 @@
-// Keeps one section of the values that a person's devices share. For each key the highest version wins, so the result
-// of merging does not depend on the order. If there are too many keys, the keys with the lowest versions are dropped.
+// Keeps one section of the shared values, such as the drafts or the read markers. For each key the highest version
+// wins, so merges can happen in any order. If the section is full, the keys with the lowest versions are dropped.
 
 import {
   type Bytes,

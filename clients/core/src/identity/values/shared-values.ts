@@ -127,8 +127,8 @@ export class SharedValues {
 }
 
 /**
- * Returns whether the previous value must be erased from the store, because it was a draft, or had a file name or a
- * welcome's secrets that are now removed.
+ * Returns whether the previous value is sensitive, and so must be erased from the disk instead of just overwritten.
+ * That applies to any draft, and to a removed value that had a file name or a welcome's secrets.
  */
 function mustErasePrevious(section: string, stored: SharedValue | undefined): boolean {
   return (

@@ -24,25 +24,25 @@ import { StoredListing } from './stored-listing.ts';
 export class BackupFiles {
   readonly fetcher: FileFetcher;
   readonly turns: HelperTurns;
-  /** The set has the entries that were sent since the pool was opened. Their files can be uploaded without a listing. */
+  /** The file messages sent from here since the pool was opened. They are new, so uploading them needs no listing. */
   readonly sent = new Set<Id>();
-  /** These are the backup's components, but with the namespace and the index of the files. */
+  /** The backup's components, with `namespace` and `index` replaced by ones that list only the file streams. */
   readonly #deps: Components;
   readonly #offers: Offers;
   readonly #pace: Pace;
   readonly #stored: StoredListing;
   readonly #listings = new SerialQueue();
   /**
-   * Says which rule has settled the offers. Comparing the listing with the stored listing scans all files, so it is
-   * done only once while the pool is open.
+   * Is set once old file offers have been marked as settled (needing no more work), based on the files in the backup or
+   * on this device. That scans all files, so it is done only once while the pool is open.
    */
   #settledBy: 'backup' | 'device' | undefined;
   /** Maps an entry id to the versions of the streams that did not return the whole file when it was read back. */
   readonly #failed = new Map<Id, string>();
 
   /**
-   * This is true if an upload overlapped the first listing, which therefore got no cursor. The next upload then waits
-   * for a listing, or no listing would ever get a cursor.
+   * This is true if an upload ran during the first listing, which leaves that listing without a cursor. The next upload
+   * then waits for a new listing, because back-to-back uploads would otherwise spoil every listing.
    */
   #uploadOverlappedListing = false;
   /** The time at which the running call of `uploadSome` began. */
@@ -72,12 +72,12 @@ export class BackupFiles {
     return this.#deps.openPool.scope.nowMs() >= this.#uploadingSinceMs + UPLOAD_STALL_MS;
   }
 
-  /** Returns whether the files are listed, but the stored rows of some settled offers are not loaded. */
+  /** Returns whether the listing in memory omits the files of settled (old, finished) offers, which load on demand. */
   get isPartial(): boolean {
     return this.isListed && this.#stored.isPartial;
   }
 
-  /** Returns whether the pool has loaded settled offers whose rows will be added only by another listing. */
+  /** Returns whether the pool has since loaded old offers that the listing in memory omits. `list` adds their rows. */
   get lacksRows(): boolean {
     if (!this.isPartial) return false;
     return (
@@ -87,8 +87,8 @@ export class BackupFiles {
   }
 
   /**
-   * `deleted` names the entries whose streams must be in the listing afterwards, although the entries no longer have an
-   * offer.
+   * Refreshes the listing of the backup's files. `deleted` has the ids of deleted file messages whose streams must be
+   * included, so that the caller can drop them.
    */
   list(deleted: readonly Id[] = []): Promise<void> {
     return this.#listings.run(async () => {
@@ -101,8 +101,8 @@ export class BackupFiles {
       this.#uploadOverlappedListing = !this.isListed;
       await index.update();
       if (keys.hasOpenKey) await this.#stored.showLosses();
-      // Streams of offers that are not loaded count too, because such a stream may have replaced a stream in a settled
-      // row.
+      // Stored rows are also loaded for listed files whose offers are not in memory, because a newly listed stream may
+      // have replaced a stored one.
       await this.#stored.add(() => [
         ...deleted,
         ...this.#offers.all().flatMap((it) => (isRecent(openPool, it) ? [] : it.entry.id)),
@@ -129,8 +129,8 @@ export class BackupFiles {
   }
 
   /**
-   * [FILE-26] Settles the offers of a pool whose backup is off or absent. Offers that were settled because the backup
-   * had their files are judged again.
+   * [FILE-26] In a pool without a backup, marks old file offers that need no more work as settled, so that the pool
+   * opens without loading them. Offers that were settled only because a backup had their files are checked again.
    */
   settleWithoutBackup(): Promise<void> {
     const { openPool } = this.#deps;
@@ -152,7 +152,10 @@ export class BackupFiles {
     });
   }
 
-  /** Decrypts the stream labels for which `readKeys` fetches the key. An author creates a new key after each removal. */
+  /**
+   * If some listed streams are encrypted with an unknown key, calls `readKeys` and decrypts their labels. That happens
+   * because uploaders switch to a new key whenever a member or device is removed.
+   */
   async unlock(readKeys: () => Promise<unknown>): Promise<void> {
     if (!this.#deps.index.hasLocked) return;
     await readKeys();
@@ -166,14 +169,17 @@ export class BackupFiles {
       .some((it) => this.#fits(it) && this.fetcher.awaits(it) && !this.#isComplete(it));
   }
 
-  /** Returns whether the result of `blocksOf` for the offer is complete. */
+  /** Returns whether this device knows which blocks of the file the backup has, so that `blocksOf` can be relied on. */
   knows(offer: OfferedFile): boolean {
     const { id } = offer.entry;
     if (!this.isListed) return this.sent.has(id);
     return this.#stored.has(id) || isRecent(this.#deps.openPool, offer);
   }
 
-  /** For this person's files, only the streams of the person's own account count, because any member can upload junk. */
+  /**
+   * Returns the blocks of the file that the backup lists. For a file that this person sent, only their own uploads
+   * count, because any member can upload invalid blocks.
+   */
   blocksOf({ entry }: OfferedFile): readonly Range[] {
     const { index, openPool } = this.#deps;
     return index
@@ -202,13 +208,16 @@ export class BackupFiles {
     return covers(this.#listed(offer), [0, offer.file.blocks]);
   }
 
-  /** [FILE-21] Returns the completely listed files that other devices have sent and that `readBack` may try. */
+  /**
+   * [FILE-21] Returns the received files that the backup lists completely. This device may delete its copy of such a
+   * file once `readBack` has verified the backup's copy.
+   */
   spare(): readonly Id[] {
     const { platform, swarm } = this.#deps.openPool.deps;
     const bytesMax = platform.network.isMetered?.()
       ? swarm.settings.current.askAboveMeteredBytes
       : Infinity;
-    // After a new sign-in, only the file's own list of offers shows that this device sent it.
+    // A new sign-in changes the device's id, so `isOwn` misses files sent before it. `file.use.offers` still has them.
     const isReceived = (it: OfferedFile) => !this.isOwn(it) && it.file.use.offers.size === 0;
     return this.#complete()
       .filter((it) => isReceived(it) && it.file.size <= bytesMax)
@@ -217,8 +226,8 @@ export class BackupFiles {
   }
 
   /**
-   * Downloads the file, and returns whether the backup delivers every block intact. A listing is no proof, because any
-   * member can upload junk.
+   * Downloads the file, and returns whether the backup delivers every block intact. Being listed proves nothing,
+   * because any member can upload invalid blocks.
    */
   async readBack(entryId: Id): Promise<boolean> {
     const offer = this.#offers.all().find(({ entry }) => entry.id === entryId);
@@ -277,8 +286,8 @@ export class BackupFiles {
   }
 
   /**
-   * Sorts this device's own files first, then recent files, then by size, so that a photo waits neither for the history
-   * nor for a film.
+   * Returns the files to upload: this device's own first, then recent ones, and small before large. A new photo then
+   * waits neither for old files nor for a long video.
    */
   due(): readonly OfferedFile[] {
     const due = this.#offers.all().filter((it) => this.#isDue(it));
@@ -325,7 +334,8 @@ export class BackupFiles {
     return (
       (this.isOwn(offer) || !(this.#isLeftToAuthor(offer) || onlySends || network.isMetered?.())) &&
       this.#fits(offer) &&
-      // [FILE-5] Offering a known root must not get a file from another pool uploaded to this pool's backup.
+      // [FILE-5] The file must have reached this device through this pool. Otherwise a member who knows only the hash
+      // of a file from another pool could offer it here, and get it uploaded.
       openPool.files.hasCome(entry.id) &&
       lifeOf(openPool, entry.timeMs) > 0 &&
       this.#missing(offer).length > 0

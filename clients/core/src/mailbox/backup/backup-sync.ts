@@ -53,12 +53,12 @@ export class BackupSync implements BackupRoute {
   stage: 'unread' | 'listed' | 'fetched' = 'unread';
   isFetching = false;
   waitsForKey = false;
-  /** This is true if the mailbox, which would have delivered the backup setting, has been emptied. */
+  /** This is true if the mailbox has lost data, so this device may have missed the record that turns the backup on. */
   mayLackSetting = false;
   /** This is true if the backup had keys at the last listing or upload. */
   wasFilled = false;
   completeFiles: readonly Id[] = [];
-  /** The set has the tasks that have had to upload something and are still running. */
+  /** The running tasks that have found something to upload. The view reports "saving" while there are any. */
   readonly saving = new Set<Work>();
   readonly tasks: Readonly<Record<Work, Task>>;
   readonly files: BackupFiles;
@@ -73,13 +73,13 @@ export class BackupSync implements BackupRoute {
   readonly #laterFiles: Task;
   /** Counts each task's consecutive failures, including requests that got no answer. */
   readonly #failures = new Map<Work, number>();
-  /** Writes are queued, so that an item is rewritten only after the uploads in flight, which may contain the retracted body. */
+  /** Serialises writes, so that a deleted message is removed only after the uploads in flight, which may contain it. */
   readonly #writes = new SerialQueue();
   readonly #listings = new SerialQueue();
   readonly #refusals = new Map<Work, { readonly reason: NotNow['reason']; readonly ms: number }>();
   /**
-   * [BKP-8] This is true while the device waits for a missing key. The streams that it cannot decrypt may already have
-   * what it would upload.
+   * [BKP-8] This is true for up to KEY_WAIT_MS while the device lacks a backup key. It uploads nothing from other
+   * devices meanwhile, because the streams that it cannot decrypt may already have the same data.
    */
   #isWaitingForKey = false;
   #lacksChains = false;
@@ -168,8 +168,8 @@ export class BackupSync implements BackupRoute {
     const { openPool, keys } = this.#components;
     if (!this.#isWaitingForKey || keys.hasOpenKey || openPool.members.all().size <= FEW_MEMBERS)
       return false;
-    // The device does not wait if it has a file of its own to upload. Other devices back up its records, but they back
-    // up a large file only if somebody opens the file.
+    // A device with a file of its own to upload creates a key after all. Other devices back up its records for it, but
+    // they get a large file, and so can back it up, only if somebody opens it.
     return !this.files.due().some((it) => this.files.isOwn(it));
   }
 
@@ -204,7 +204,7 @@ export class BackupSync implements BackupRoute {
   stateOf(offer: OfferedFile): BackupState {
     const { service, setting, namespace } = this.#components;
     const { files } = this;
-    // The backup stores no files that lack a timeline entry.
+    // An entry with `recipients` is a file without a message in the timeline. Those are reported as absent.
     if (
       !setting.isOn ||
       !service.hasBackup ||
@@ -337,7 +337,7 @@ export class BackupSync implements BackupRoute {
     });
   }
 
-  /** The wait for a missing key is limited, because the key may be junk or everybody who had it may be gone. */
+  /** Times the wait for a missing key. The wait is limited, because the key may be bogus, or all its holders gone. */
   async #trackLacking(isLacking: boolean): Promise<void> {
     const { openPool } = this.#components;
     const mayBeTracked = isLacking || this.waitsForKey || this.stage === 'unread';
@@ -357,8 +357,8 @@ export class BackupSync implements BackupRoute {
     }
     const isSwitchRead = await this.#list();
     const store = this.#stored.trackListing();
-    // Uploads wait while records are missing. A missing record may be the rule that hides the history from a member,
-    // who would otherwise get the history's keys.
+    // Uploads wait until this device has all listed records. One of them may be the setting that hides the history from
+    // new members, and without it this device would give those members the keys to the history.
     if (this.stage === 'unread' && !fetcher.isBehind) this.stage = 'listed';
     if (setting.isOn) void this.tasks.own.run();
     if (this.files.sent.size > 0) void this.tasks.upload.run();
@@ -422,7 +422,7 @@ export class BackupSync implements BackupRoute {
   async #carryOutDrops(): Promise<void> {
     const { openPool, drops } = this.#components;
     if (drops.due.length === 0) return;
-    // [BKP-22] The streams of settled offers are not in the listing until they are requested by entry id.
+    // [BKP-22] The listing omits old files unless they are requested by entry id, so the deleted ones are named here.
     const deleted: Id[] = [];
     for (const { what, of } of openPool.history.hasUnreadFiles ? drops.due : []) {
       const record = of && (await openPool.logs.reader.find(of));
@@ -445,8 +445,8 @@ export class BackupSync implements BackupRoute {
   async #uploadOthers(): Promise<void> {
     const { openPool, namespace, needs } = this.#components;
     if (openPool.deps.platform.onlySends) return;
-    // With a retention limit, an owner does not wait for missing keys. A new limit hides items that also contain
-    // younger messages, and those messages must be uploaded again at once.
+    // Under a retention limit, an owner uploads even while it lacks keys. The server hides a whole item once its oldest
+    // message has expired, so the item's newer messages must be uploaded again at once.
     const hasLimit =
       openPool.isOwner && (openPool.rules.current.keptDays > 0 || !!namespace.limit?.beforeMs);
     const isDue = (logKey: string) => {
@@ -466,8 +466,8 @@ export class BackupSync implements BackupRoute {
       }
       if (this.#mayUpload) await this.#rewriter.dropSpareHeaders();
     } finally {
-      // The limit is written last, so that the headers are stored before the limit hides the items that contained them.
-      // The limit is written even if the backup is full.
+      // The retention limit is sent last, because it hides expired items, whose record headers must have been uploaded
+      // separately by then. It is sent even if the uploads failed because the backup is full.
       await this.#writeLimit();
     }
   }

@@ -12,23 +12,22 @@ import type { Components } from './components.ts';
 import { DUPLICATES_AT_ONCE } from './limits.ts';
 
 /**
- * A candidate is a stream that this device may drop, followed by the author's streams that cover the same ranges for
- * the same members.
+ * `spare` is a suspected duplicate that this device is allowed to drop. `survivors` are the streams that would remain:
+ * those that the log's author uploaded, which cover the same records and are readable by the same members.
  */
 type Candidate = readonly [spare: LogSlice, ...survivors: LogSlice[]];
 
 /**
- * Only streams of the author's account count as survivors, and those streams are never dropped here, so two devices
- * never drop each other's survivor. Streams are dropped a few at a time, because the app on a phone may be open for
- * only seconds.
+ * Only the copy that the log's author uploaded is ever kept, so two devices cannot each drop the copy that the other
+ * relies on. Streams are dropped in small batches, because the app on a phone may be open for only seconds.
  */
 export async function dropDuplicates(components: Components, writes: SerialQueue): Promise<void> {
   const { openPool, namespace, index } = components;
   // Nothing is dropped under a retention limit, because the surviving stream may expire first.
   if (openPool.rules.current.keptDays > 0) return;
   const found = index.logKeys().flatMap((logKey) => candidatesOf(components, logKey));
-  // Each sync run starts at a random candidate, so that streams which only look like duplicates do not block the real
-  // duplicates.
+  // The loop below ends at the first batch without a real duplicate. It starts at a random candidate, so that the same
+  // false candidates do not stop every run.
   const [start = 0] = openPool.deps.platform.random.bytes(1);
   found.push(...found.splice(0, Math.floor((found.length * start) / 256)));
   while (found.length > 0) {

@@ -15,7 +15,7 @@ import {
   NEWEST_RECORDS,
 } from './limits.ts';
 
-/** A record that fails here is requested again with the rest of its log, and the failure is reported then. */
+/** Unreadable records are skipped here. The full fetch that follows requests them again, and reports the failure. */
 export async function fetchNewest(components: Components): Promise<void> {
   const logs = components.fetcher.shortLogs().map((logKey) => endsOf(components, logKey));
   if (logs.reduce((sum, { lacking }) => sum + lacking, 0) <= LONG_HISTORY_RECORDS) return;
@@ -34,7 +34,7 @@ export async function fetchNewest(components: Components): Promise<void> {
       );
       pages.push((await Promise.all(opened)).flat());
     }
-    // Second logs come first, because they say how to read the other logs.
+    // Second logs go first, because their settings, deletions and edits affect how messages are shown.
     const isSecond = ([first]: readonly WireRecord[]) =>
       first && isOfSecondLog(first.record) ? 1 : 0;
     for (const page of pages.sort((a, b) => isSecond(b) - isSecond(a)))

@@ -41,7 +41,7 @@ export class BackupInPool implements PoolPlugin, ScheduledPool {
   readonly #backupSync: BackupSync;
   #view: PoolBackup | undefined;
   #hasSent = false;
-  /** This is true while the follow-up of a removal waits for records that the backup may have. */
+  /** This is true while a removed device's logs cannot be ended yet, as the backup may have more of their records. */
   #isAwaited = false;
 
   constructor(
@@ -77,8 +77,8 @@ export class BackupInPool implements PoolPlugin, ScheduledPool {
   }
 
   /**
-   * A pool without a backup costs one listing on each day that it is opened, because nothing else tells a new device
-   * whether a backup exists.
+   * Returns whether the pool has a backup setting, or anything in its backup. If not, the backup is still listed once a
+   * day, because a new device has no other way to learn that one exists.
    */
   get #isInUse(): boolean {
     return this.components.setting.wasChosen || this.components.namespace.streams.size > 0;
@@ -125,7 +125,7 @@ export class BackupInPool implements PoolPlugin, ScheduledPool {
     if (this.#isInUse) this.#backupSync.tasks.read.runAfter(GATHER_MS);
   }
 
-  /** A member who has uploaded something to the mailbox may also have added a wrapped key to the backup. */
+  /** Runs after the mail is read. Its sender may also have added a key to the backup that this device lacks. */
   #onCaughtUp(mayHaveLost: boolean): void {
     const isFirstDoubt = mayHaveLost && !this.#backupSync.mayLackSetting && !this.#isInUse;
     this.#backupSync.mayLackSetting ||= mayHaveLost;
@@ -153,8 +153,8 @@ export class BackupInPool implements PoolPlugin, ScheduledPool {
     const { own, upkeep, read } = this.#backupSync.tasks;
     const { kind } = record.header;
     if (kind === 'setting') keys.outdate();
-    // [BKP-22] Loading an offer also loads its rows of the stored listing. The work is postponed, because the offer may
-    // be the first of many.
+    // [BKP-22] An old file offer was loaded from the store, so the `download` task must load its part of the cached
+    // listing. The task is debounced, because more offers may follow.
     if (!isNew && kind === 'file' && this.#backupSync.files.isPartial)
       this.#backupSync.tasks.download.postpone(FILES_DELAY_MS);
     if (!isNew || !this.#isInUse) return;
@@ -185,10 +185,7 @@ export class BackupInPool implements PoolPlugin, ScheduledPool {
     if (this.#isInUse) await this.#backupSync.tasks.upkeep.run();
   }
 
-  /**
-   * Returns whether the backup is expected to have records that are older than any mail and that this device has not
-   * fetched yet.
-   */
+  /** Returns whether this device has yet to fetch the backup, which may have records that the mailbox no longer has. */
   get lacksOlder(): boolean {
     const { openPool, setting } = this.components;
     const { stage, error } = this.#backupSync;
@@ -201,7 +198,7 @@ export class BackupInPool implements PoolPlugin, ScheduledPool {
     return this.#backupSync;
   }
 
-  /** Returns whether the backup's files are still unknown, although a sync run would list them. */
+  /** Returns whether the backup is on and reachable, but this device has no complete listing of its files yet. */
   get lacksListOfFiles(): boolean {
     const { setting, service } = this.components;
     const { isListed, lacksRows } = this.#backupSync.files;
@@ -250,7 +247,7 @@ export class BackupInPool implements PoolPlugin, ScheduledPool {
     const { tasks, error, mayEncrypt } = this.#backupSync;
     if (this.components.openPool.isPassive || !this.#mayExist) return false;
     if (!this.#isInUse) return tasks.read.isPending && error === undefined;
-    // The backup may be down for days. The pool stays open meanwhile only for what the person has done on this device.
+    // The backup may be down for days. Only this device's changes and pending deletions keep the pool awake then.
     if (error === 'down') return this.#hasSent || this.components.drops.due.length > 0;
     return !mayEncrypt || Object.values(tasks).some((task) => task.isPending);
   }

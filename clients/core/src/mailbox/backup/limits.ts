@@ -9,13 +9,13 @@ export const AUTHORS_FILE_TURN_MS = 10 * 60_000;
  * few devices upload the same record.
  */
 export const CHECK_PAUSES = { firstMs: 10_000, maxMs: 10_000 };
-/** An open pool lists the backup with these pauses while it waits for a key or for free space, and every `maxMs` otherwise. */
+/** The backoff for polling the backup while waiting for a key or free space. Otherwise it is polled every `maxMs`. */
 export const LISTING_PAUSES = { firstMs: 4_000, maxMs: 30 * 60_000 };
 /** A device that awaits a file lists the backup's files with these pauses. The backoff is reset whenever blocks have arrived. */
 export const FILE_LISTING_PAUSES = { firstMs: 1_000, maxMs: LISTING_PAUSES.maxMs };
 /**
- * The mailbox takes over an upload once a request with blocks has had no answer for this long. Such a request normally
- * takes 2 seconds.
+ * If the backup has not answered an upload of file blocks for this long, the file goes to the mailbox instead. Such a
+ * request normally takes 2 seconds.
  */
 export const UPLOAD_STALL_MS = 15_000;
 /** After a refusal for lack of space, the refused kind of upload pauses for this long. */
@@ -31,20 +31,20 @@ export const LONG_HISTORY_RECORDS = 256;
  */
 export const FIRST_RECORDS = 8;
 export const NEWEST_RECORDS = 32;
-/** The log ends of NEWEST_AT_ONCE_DEVICES devices are read in one request, and those of NEWEST_DEVICES devices in all. */
+/** The newest records are fetched first for at most NEWEST_DEVICES devices, NEWEST_AT_ONCE_DEVICES per request. */
 export const NEWEST_AT_ONCE_DEVICES = 6;
 export const NEWEST_DEVICES = 24;
 /** A device that has found no backup for a pool checks again at most this often. */
 export const FOUND_EMPTY_MS = 24 * 3600 * 1000;
 /**
- * A device that lacks a key waits this long for it. The time is shorter than the lifetime of mail, because the mailbox
- * keeps the device's messages meanwhile.
+ * A device that lacks a backup key holds back its uploads for at most this long. Meanwhile its messages may be only in
+ * the mailbox, so the wait must end before they expire there.
  */
 export const KEY_WAIT_MS = 20 * 24 * 3600 * 1000;
 /** This many duplicate streams are compared with their surviving copies before any of them is dropped. */
 export const DUPLICATES_AT_ONCE = 16;
 /**
- * [FILE-26] A pool starts settling offers once this many offers qualify. With fewer offers, reading them all costs too
- * little to matter.
+ * [FILE-26] A pool skips loading old, finished ("settled") file offers only once it has this many. With fewer, loading
+ * them all is cheap.
  */
 export const SETTLED_FILES_MIN = 128;

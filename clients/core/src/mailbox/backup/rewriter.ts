@@ -20,7 +20,7 @@ import { MERGED_RECORDS } from './limits.ts';
 
 export class Rewriter {
   readonly #components: Components;
-  /** Maps each stream of this account to the end that it had before the uploads that `merge` has not handled yet. */
+  /** Maps the id of each stream that has grown since the last `merge` to its previous end. */
   readonly #grown = new Map<string, number>();
 
   constructor(components: Components) {
@@ -85,8 +85,8 @@ export class Rewriter {
   }
 
   /**
-   * Each late member causes a new key, under which all headers are uploaded again. Nobody needs the earlier copies
-   * after that.
+   * Drops outdated copies of record headers. Whenever a member joins from whom the history is hidden, all headers are
+   * uploaded again under a new key that everybody has, which makes the earlier copies redundant.
    */
   async dropSpareHeaders(): Promise<void> {
     const { namespace, index, keys } = this.#components;
@@ -121,8 +121,8 @@ export class Rewriter {
           },
         );
         cleaned.add(place);
-        // If only bundle records are retracted, no person has deleted anything. The item then stays, because its other
-        // records may be the only records that name a folder's files.
+        // Retracting a shared folder's bundle is only housekeeping. If the rewritten item could not be stored, the old
+        // one stays, because its other records may be the only ones that name the folder's files.
         const isRoutine = (it: StoredRecord) => !this.#isRetracted(it) || isBundle(it);
         if (!isStored && records.every(isRoutine)) continue;
         if (!isStored || !this.#isOwn(slice))
@@ -174,7 +174,10 @@ async function open(item: Item, slice: LogSlice): Promise<readonly StoredRecord[
   return records?.every((it) => it !== undefined) ? records : undefined;
 }
 
-/** Returns the large page, or else the small page, that a stream has completed by growing from `before` to `end`. */
+/**
+ * Returns the range of records to merge after a stream has grown from `before` to `end`: the aligned block of
+ * MAILBOX_ITEM_SPAN_MAX records that this has filled up, or else the one of MERGED_RECORDS, if any.
+ */
 function completedPage(before: number, end: number): Range | undefined {
   return [MAILBOX_ITEM_SPAN_MAX, MERGED_RECORDS]
     .map(

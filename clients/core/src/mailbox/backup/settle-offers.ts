@@ -15,15 +15,15 @@ export interface SettlingRule {
   knows(offer: OfferedFile): boolean;
   isDone(offer: OfferedFile): boolean;
   /**
-   * Returns the changed rows of the stored listing, which justify the settled offers. Returns undefined if no offer may
-   * be settled now.
+   * Returns the changes to the cached listing of the backup, which must be stored before any offer is marked as
+   * settled. Returns undefined if no offer may be settled now.
    */
   rows(isSettled: (entryId: Id) => boolean): readonly Row[] | undefined;
 }
 
 /**
- * Offers are unsettled before the rule's rows are stored, and are settled only afterwards, so a crash never leaves an
- * offer wrongly settled.
+ * Writes in three steps, so that a crash never leaves an offer wrongly marked as settled: it clears outdated marks,
+ * stores `rule.rows`, and only then sets the new marks.
  */
 export async function settleOffers(
   openPool: OpenPool,
@@ -57,8 +57,8 @@ export async function settleOffers(
 }
 
 /**
- * Returns true for entries that the UI searches for among the files even when they are not shown. Such entries are
- * never settled.
+ * Returns true for offers, such as pinned files and folders, that must be loaded even when their messages are not on
+ * screen. They are never settled.
  */
 function isLookedFor({ entry }: OfferedFile): boolean {
   return 'recipients' in entry || !!entry.isPinned || !!entry.folder || isImported(entry);

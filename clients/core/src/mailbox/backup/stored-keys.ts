@@ -11,8 +11,8 @@ import type { Components } from './components.ts';
 const STORED_INFO = utf8('rockpool/stored-keys/v1');
 
 /**
- * Serialises the verified keys, with what has been read from their streams. The result is encrypted to this device,
- * because the keys also decrypt what is written after somebody has copied the device's store.
+ * Serialises the verified keys, and for which devices each is wrapped. The result is encrypted to this device, because
+ * otherwise somebody who copies the device's store once could also decrypt what is added to the backup later.
  */
 export async function encodeKeys({ keys: reader, openPool }: Components): Promise<Bytes> {
   const { deps, members, deviceId } = openPool;
@@ -31,7 +31,7 @@ export async function encodeKeys({ keys: reader, openPool }: Components): Promis
     : new Uint8Array(0);
 }
 
-/** Restores the stored keys that the namespace still lists. Call this before the reader has seen those keys. */
+/** Loads the stored keys that the namespace still lists. Call this before the first `keys.read()`. */
 export async function restoreKeys(
   { keys: reader, namespace, openPool }: Components,
   encrypted: Bytes | undefined,

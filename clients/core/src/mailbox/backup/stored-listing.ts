@@ -1,6 +1,6 @@
-// [BKP-22] Stores the listing of a backup's files, as one row for each stream plus the cursor. The rows of a settled
-// offer (FILE-26) are read only together with that offer. The rows are only a cache: without them the backup is listed
-// again.
+// [BKP-22] Caches the listing of a backup's files on this device, as one row for each stream plus the cursor. Old file
+// offers that need no more work are "settled" (FILE-26), and their rows are read only when the offer is loaded. If the
+// rows are lost, the backup is listed again.
 
 import {
   type Bytes,
@@ -33,12 +33,9 @@ export class StoredListing {
   #versions = new Map<string, number | undefined>();
   /** The set has the entries whose rows have been read. It is undefined once all rows have been read. */
   #entries: Set<Id> | undefined = new Set();
-  /**
-   * Keeps the streams that have disappeared since the stored cursor and may have rows that are not read yet. The map's
-   * keys are stream ids.
-   */
+  /** The streams that have left the backup since the stored cursor, by id. Rows loaded later must not add them back. */
   readonly #gone = new Map<string, Stream>();
-  /** Lists the streams in `#gone` whose entries have not been looked up yet. */
+  /** The streams in `#gone` for which `showLosses` has not yet looked up the file that they belonged to. */
   #unexplained: Stream[] = [];
   #cursor: Bytes | undefined;
 
@@ -88,8 +85,8 @@ export class StoredListing {
     const streams = await this.#read(isPartial ? '/open/' : '/');
     if (!isPartial) this.#entries = undefined;
     const stored = row ? { ...row, streams } : await this.#readRowOf050();
-    // The listing is valid only for the user who stored it. Another person may sign in on this device after a sign-in
-    // has expired, and may be a late member.
+    // The listing is valid only for the user who stored it. After a sign-in has expired, another person may sign in on
+    // this device, and the pool's history may be hidden from that person.
     if (stored === undefined || !equalBytes(stored.user, self.user[1])) return undefined;
     this.#cursor = row?.cursor;
     return stored;
@@ -154,8 +151,8 @@ export class StoredListing {
   }
 
   /**
-   * Returns the changed rows, to be written in one batch. Returns undefined if the listing in memory is not the listing
-   * that the cursor stands for.
+   * Returns the changed rows and the cursor, to be written in one batch. Returns undefined if the listing in memory
+   * does not match its cursor, for example because this device has uploaded something since.
    */
   changes(isSettled: (entryId: Id) => boolean): readonly Row[] | undefined {
     const { cursor, streams } = this.#namespace;

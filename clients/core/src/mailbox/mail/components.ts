@@ -18,7 +18,7 @@ export type Components = ReturnType<typeof createComponents>;
 
 /** A feature implements this interface if it has its own streams in the pool's namespace. */
 export interface NamespaceUser {
-  /** This is true if the feature expects something in the namespace, even if this device knows no mailbox setting. */
+  /** If this is true, the namespace is listed even though this device may not know yet whether the mailbox is on. */
   readonly needsListing: boolean;
   /** This is true while the feature has not fetched what it expects. */
   readonly isAwaiting: boolean;

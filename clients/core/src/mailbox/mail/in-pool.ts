@@ -35,7 +35,7 @@ export class MailboxInPool implements PoolPlugin, ScheduledPool, Watched, MailRo
   readonly #memo: MailboxMemo | undefined;
   #role: MailboxMemo['role'];
   #view: PoolMailbox | undefined;
-  /** The follow-up of a removal may itself be reading the mailbox, and that read must not trigger the follow-up again. */
+  /** Prevents a loop: reading mail triggers `followUpRemovalsSoon`, which reads the mail again through `catchUp`. */
   #isCatchingUp = false;
 
   constructor(
@@ -150,7 +150,7 @@ export class MailboxInPool implements PoolPlugin, ScheduledPool, Watched, MailRo
     return this.components.namespace.list();
   }
 
-  /** [BOX-18] */
+  /** [BOX-18] Lists the mailbox and fetches its records right away, for example before a removal. */
   async catchUp(): Promise<void> {
     this.components.openPool.activate();
     await this.components.service.readInfo();
@@ -192,7 +192,7 @@ export class MailboxInPool implements PoolPlugin, ScheduledPool, Watched, MailRo
     const { keys, statuses, recordFetcher, service } = this.components;
     const isListed = recordFetcher.shortLogs().some((logKey) => deviceOf(logKey) === device);
     if (isListed || keys.lacking().length > 0 || statuses.nameMoreOf(device)) return true;
-    // A namespace without statuses may have been emptied, so it proves nothing.
+    // If no device has a status in the mailbox, the server may have lost data, so finding no records proves nothing.
     const isRead = this.#reader.stage === 'fetched' && !service.isDown && statuses.all.size > 0;
     return isRead && this.components.switch.isOn ? false : undefined;
   }
@@ -235,8 +235,8 @@ export class MailboxInPool implements PoolPlugin, ScheduledPool, Watched, MailRo
   onBackupChanged(hasUploaded: boolean): void {
     if (this.#reader.stage === 'unread' || !this.components.switch.isOn) return;
     const { files, upkeep } = this.#writer.tasks;
-    // The task runs at once, because a hidden page may be stopped before its next timer. The task is pending only while
-    // somebody lacks a file.
+    // The `files` task runs at once, because a hidden page may be stopped before a timer fires. After an upload it runs
+    // only if it is already pending, which means that some recipient still lacks a file.
     if (!hasUploaded || files.isPending) void files.run();
     if (this.components.fileFetcher.isWaiting) upkeep.runAfter(CONFIRMATION_WAIT_MS);
   }
@@ -313,7 +313,7 @@ export class MailboxInPool implements PoolPlugin, ScheduledPool, Watched, MailRo
     const error = service.isDown ? 'down' : isFaulty ? 'faulty' : this.#writer.error;
     const isLacking = (id: string) => {
       const file = openPool.deps.swarm.file(openPool.files.ofEntry(id)?.id ?? '');
-      // A pointer is not a block of the file. The backup's view says whether the backup has the file.
+      // An item after the file's last block only points to the backup, so it does not count as having the file.
       const hasBlock = ({ stream }: Source) => (stream.ranges[0]?.[0] ?? 0) < (file?.blocks ?? 1);
       return !file?.complete && index.ofFile(id).some(hasBlock);
     };

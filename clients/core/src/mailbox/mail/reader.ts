@@ -13,8 +13,8 @@ export interface ReaderEvents {
   /** This is called once this device knows what the namespace contains, and who lacks what. */
   onListed(isFirst: boolean): void;
   /**
-   * This is called once this device has fetched what it can. `hasUpdates` means that the other devices should learn of
-   * that at once.
+   * This is called once this device has fetched what it can. `hasUpdates` means that it should publish its new status
+   * to the other devices without delay.
    */
   onFetched(hasUpdates: boolean): void;
   /** This is called after loading old offers whose files another device wants. */
@@ -103,8 +103,8 @@ export class Reader {
   }
 
   /**
-   * Only streams that were decrypted are stored. Any other stream may have been damaged in transit, and is read again
-   * when the pool next opens.
+   * Returns whether the stream was decrypted. Only such streams are cached on this device, because any other may have
+   * been damaged in transit, and should be downloaded again when the pool next opens.
    */
   #hasOpened({ kind, name }: Stream): boolean {
     const { keys, statuses } = this.#components;
@@ -128,7 +128,10 @@ export class Reader {
     }
   }
 
-  /** [BOX-25] While the backup is on, only a device that cannot read the backup needs a settled file from the mailbox. */
+  /**
+   * [BOX-25] Loads the old file offers that other devices ask for, so that their files can be uploaded. While the
+   * backup is on, only requests from devices that cannot read the backup count.
+   */
   async #readWanted(): Promise<void> {
     const { statuses, fileUploader, backup } = this.#components;
     const asking = [...statuses.all.values()].filter((it) => it.lacksBackup || backup().isOff);

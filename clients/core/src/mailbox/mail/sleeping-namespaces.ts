@@ -1,5 +1,4 @@
-// Keeps the namespaces of sleeping pools in the single request that waits for changes, and wakes a pool whose namespace
-// has changed.
+// Includes the sleeping pools in the device's one long poll of the mailbox, and wakes a pool whose namespace changes.
 
 import { fromHex } from '@rockpool/protocol';
 import type { ListedPool } from '../../pool/open-pool.ts';
@@ -8,11 +7,11 @@ import type { MailboxService, Watched } from '../service.ts';
 
 export interface MailboxMemo {
   /**
-   * No work remained for the namespace as it was listed at this cursor. The cursor is in hex, because a summary with
-   * byte strings is slow to read.
+   * The listing cursor up to which everything had been processed when the pool went to sleep. It is in hex, because
+   * byte strings make a stored summary slow to read.
    */
   readonly cursor: string | undefined;
-  /** The role is remembered because the pool's ticket names it. */
+  /** The person's last known role. The pool's access ticket contains the role, so it is renewed when this changes. */
   readonly role: 'none' | 'member' | 'owner';
 }
 

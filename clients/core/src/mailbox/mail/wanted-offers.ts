@@ -1,4 +1,5 @@
-// [FILE-26] Loads the settled offers whose files a status asks for. A status names files only by their tags.
+// [FILE-26] Old, finished ("settled") file offers are not loaded when a pool opens. This loads those that another
+// device asks for in its mailbox status, which identifies files only by their tags (short hashes).
 
 import { toHex } from '@rockpool/protocol';
 import type { OpenPool } from '../../pool/open-pool.ts';
@@ -10,7 +11,7 @@ import { tagOf } from '../statuses.ts';
 export class WantedOffers {
   readonly #openPool: OpenPool;
   readonly #offers: Offers;
-  /** The map's keys are tags in hex. Whispers are never settled, so no tag needs a whisper's key. */
+  /** The settled offers by tag (hex). A whisper's tag would need its key to compute, but whispers are never settled. */
   #settled: ReadonlyMap<string, Position> | undefined;
 
   constructor(openPool: OpenPool, offers: Offers) {

@@ -24,11 +24,11 @@ export class Writer {
   readonly tasks: Readonly<Record<'own' | 'upkeep' | 'files' | 'endError', Task>>;
   readonly #components: Components;
   readonly #reader: Reader;
-  /** A drop waits for the uploads in flight, because they may contain the retracted body. */
+  /** Serialises writes, so that a deleted message is dropped only after the uploads in flight, which may contain it. */
   readonly #queue = new SerialQueue();
   /**
-   * This is true if records had to be uploaded again. Only the records waiting in the mailbox can tell whether somebody
-   * deleted those records on purpose.
+   * This is true if uploaded records had vanished from the mailbox. That is reported only after the mail has been read,
+   * because it may contain a deletion that explains the loss.
    */
   #mayHaveLost = false;
   #deletionMs = -Infinity;
@@ -62,7 +62,7 @@ export class Writer {
     this.tasks.files.runAfter(0);
   }
 
-  /** Returns undefined while the only possible unsent data is from an earlier run. */
+  /** Returns undefined if this run has nothing unsent, but leftovers from an earlier run are not ruled out yet. */
   get hasUnsent(): boolean | undefined {
     const { sent, own, files } = this.#counts;
     const { ownItems, fileUploader } = this.#components;
@@ -109,8 +109,8 @@ export class Writer {
   }
 
   /**
-   * A new listing should bring the setting with which an owner turned the mailbox off. If it does not, the mailbox is
-   * refusing wrongly.
+   * The server has refused a write because the mailbox is off. A new listing should then have the owner's signed "off"
+   * setting. If it does not, the server is reported as faulty.
    */
   async #onRefusedAsOff(): Promise<void> {
     await this.#components.namespace.list();

@@ -1,4 +1,4 @@
-// What a connection to one device needs from the attempts that open it.
+// Defines the dependencies of a connection to one device. `DirectAttempts`, which opens the connection, provides them.
 
 import type { Bytes, Head, PeerSignal } from '@rockpool/protocol';
 import type { IcePaths, Platform } from '../../base/ports.ts';
@@ -12,12 +12,9 @@ export interface ConnectionDeps<Connection> {
   /** Returns undefined while no connection is allowed. */
   paths(): IcePaths | undefined;
   readonly score: Score;
-  /** This is true if both devices are programs, which may be able to move the connection to TLS. */
+  /** True if neither device is a browser, so that the connection may be able to move from WebRTC to TLS. */
   readonly isBetweenPrograms: boolean;
-  /**
-   * This is false if either device is a program. libdatachannel cannot restart ICE, so only a new connection finds a
-   * new path.
-   */
+  /** False if either device is an agent. Its WebRTC library, libdatachannel, needs a new connection for a new path. */
   readonly canRestartIce: boolean;
   /** Lists the times at which the most recent connections to the remote device moved to TLS. */
   readonly movedMs: number[];

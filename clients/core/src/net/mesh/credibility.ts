@@ -20,15 +20,18 @@ import type { RowWriter } from '../../base/store/row-writer.ts';
 import { STRIKE_PAUSE_MS } from '../limits.ts';
 
 const HALF_LIFE_MS = 7 * 86_400_000;
-/** A phone that is locked in the middle of a transfer also breaks a promise, so one or two broken promises mean nothing. */
+/**
+ * A device counts as unreliable (`isSilent`) from this many failed deliveries on. One or two mean nothing, because a
+ * phone that is locked during a transfer fails too.
+ */
 const SILENT_FROM = 2.5;
-/** The counts are capped. Otherwise a device that has served for years could be silent for weeks before anybody noticed. */
+/** The counts are capped, so that years of good deliveries cannot outweigh weeks of recent failures. */
 const COUNT_MAX = 20;
 const DEVICES_MAX = 256;
 const SAVE_MS = 60_000;
 /** The counts are stored as integers, multiplied by this factor. */
 const UNIT = 1_000;
-/** Each element of `devices` is [device, kept, broken, the time of these counts]. */
+/** Each element of `devices` is [device id, promises kept, promises broken, time of the last update]. */
 const rowSchema = map({
   v: oneOf(1),
   devices: array(tuple(bytes(32), uint(), uint(), uint()), DEVICES_MAX),
@@ -79,7 +82,7 @@ export class Credibility {
     return broken >= SILENT_FROM && broken > kept;
   }
 
-  /** Blocks that arrive within a few seconds of each other count as one kept promise, just as failures count once. */
+  /** Counts a delivered block. Like failures, deliveries are counted at most once in STRIKE_PAUSE_MS. */
   keep(device: string): void {
     const lastMs = this.#counts.get(device)?.ms ?? -Infinity;
     if (Math.abs(this.#platform.clock.nowMs() - lastMs) < STRIKE_PAUSE_MS) return;

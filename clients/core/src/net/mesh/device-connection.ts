@@ -1,6 +1,5 @@
-// Implements a WebRTC connection to one device in one pool. The connection counts as established once the other
-// device's hello, sent over the open channel, has signed both session descriptions. Two programs then move the
-// connection to TLS if they can.
+// Implements a WebRTC connection to one device in one pool. It is established once the other device has sent a `hello`
+// frame with its signature over both session descriptions. Two agents then move the connection to TLS if they can.
 
 import {
   type Bytes,
@@ -47,7 +46,7 @@ export class DeviceConnection implements Peer {
   readonly device: string;
   readonly user: string;
   roundTripMs: number | undefined;
-  /** This is the last known value, because the path may be changing. */
+  /** True if the path went through a TURN server when it was last measured. */
   relayed: boolean;
   bulkOpen = false;
   closed = false;
@@ -77,7 +76,7 @@ export class DeviceConnection implements Peer {
   #reportedPath = '';
   readonly #timers = new Set<() => void>();
   readonly #recovery: PathRecovery;
-  /** This function is defined once the channels have moved to TLS. */
+  /** Measures the path in place of WebRTC's statistics. It is undefined until the channels have moved to TLS. */
   #measureMoved: (() => PathMeasurement) | undefined;
 
   constructor(parties: ConnectionParties, deps: DeviceConnectionDeps, paths: IcePaths) {
@@ -371,7 +370,7 @@ export class DeviceConnection implements Peer {
   #ping(): void {
     if (this.closed) return;
     if (this.#pingsLost >= PINGS_LOST_MAX) {
-      // A connection on TLS gets no strike, because only ICE can tell a broken path from a device that does not answer.
+      // On TLS the lost pings do not count against the device, because without ICE a broken path looks the same.
       if (this.#measureMoved === undefined) this.score.strike('neighbour');
       this.close();
       return;

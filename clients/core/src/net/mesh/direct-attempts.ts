@@ -70,7 +70,7 @@ export class DirectAttempts {
   #attempt = 0;
   /** The number of consecutive attempts without an answer, including the current attempt. */
   #unanswered = 0;
-  /** All signals of an attempt take the same route, in order, because a candidate is useless before its description. */
+  /** All signals of an attempt take one route, so that no ICE candidate overtakes its session description. */
   #route: { readonly way: Route; readonly sinceMs: number } | undefined;
   readonly #sends = new SerialQueue();
   #cancelRetry: (() => void) | undefined;
@@ -105,14 +105,14 @@ export class DirectAttempts {
   networkChanged(): void {
     const before = this.active;
     this.#route = undefined;
-    // Moves to TLS are counted anew, because sockets that were cut on the old path say nothing about the new path.
+    // This resets the limit on moves to TLS, because the new network may not cut TLS sockets as the old one did.
     this.#movedMs.length = 0;
     before?.networkChanged();
     this.#attempt = 0;
     this.hasFailed = false;
     this.#endPause();
-    // The signals go through a server, because the other device ignores a `restart` from a member while it thinks that
-    // the old connection is open.
+    // The signals go through a server. While the other device thinks that the old connection is open, it ignores a
+    // `restart` signal that another member forwards.
     if (before?.closed) this.#connect('server');
   }
 
@@ -155,8 +155,8 @@ export class DirectAttempts {
   }
 
   /**
-   * Chooses the route for an attempt's signals. `back`, the route on which a `restart` came, is preferred, unless the
-   * last attempt went through a member and got no answer.
+   * Chooses the route for a new attempt's signals. It prefers `back`, the route on which a `restart` signal arrived,
+   * unless the last attempt was signalled through another member and got no answer.
    */
   #begin(back: Route | undefined): void {
     const { routes, remote } = this.#deps;
@@ -253,8 +253,8 @@ export class DirectAttempts {
   }
 
   /**
-   * [ADM-5] Reports a relay fault only when it occurs twice in a row. A phone may be locked right after it has
-   * answered, but such a phone does not answer a second time.
+   * [ADM-5] Reports a fault of the TURN relay only when it occurs twice in a row. A single failure may come from a
+   * phone that was locked just after it answered the offer, and such a phone would not answer the next offer.
    */
   #trackFailure(fault: RelayFault | undefined): void {
     const isRepeated = fault !== undefined && fault === this.#lastRelayFault;

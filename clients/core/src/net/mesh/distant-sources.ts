@@ -52,7 +52,7 @@ export class DistantSources {
     this.#limit = new MinuteLimit(deps.platform.clock, LOCATES_PER_MINUTE_MAX);
   }
 
-  /** Returns the devices to connect to: the asking devices, and the relays through which they can be reached. */
+  /** Returns the devices to connect to: those that asked for a file served here, and the relays that they named. */
   wanted(): readonly string[] {
     return [...this.#askers].flatMap(([device, { relays }]) => [device, ...relays]);
   }

@@ -1,4 +1,4 @@
-// Measures open connections for the connection check.
+// Measures the open connections for the connection check, which diagnoses network problems for the user.
 
 import type { PathMeasurement } from '../../base/network/measurement.ts';
 import type { DeviceConnection } from './device-connection.ts';

@@ -20,7 +20,7 @@ export interface MeshSelf {
   open(encrypted: Bytes, info: Bytes): Promise<Bytes | undefined>;
 }
 
-/** Why a connection is needed. `inUse`: the pool is in use. `due`: one of the two devices may have something for the other. */
+/** Why a connection is needed: the pool is in use (`inUse`), or either device may have data for the other (`due`). */
 export type Need = 'inUse' | 'due';
 
 export interface MeshDeps {
@@ -32,16 +32,13 @@ export interface MeshDeps {
    */
   device(pool: Ref, device: string): MeshDevice | undefined;
   /**
-   * Returns the devices (hex ids) to connect to although they are not neighbours, because only they have a whispered
-   * file or a live feature needs them.
+   * Returns the devices (hex ids) to connect to in addition to the mesh's usual neighbours, for example because only
+   * they have a whispered file, or because a real-time feature needs them.
    */
   awaitedDevices(pool: Ref): readonly string[];
   /** [MESH-10] Returns why this device needs a connection to the neighbour (hex id), or undefined if it needs no connection. */
   need(pool: Ref, device: string): Need | undefined;
-  /**
-   * Returns true if this device wants a connection to the neighbour even without a need, as far as the connection limit
-   * allows.
-   */
+  /** Returns true to stay connected to the neighbour, within the connection limit, even if `need` gives no reason. */
   keepsIdle(pool: Ref, device: string): boolean;
   /** A sleeping pool has no connections. */
   isAsleep(pool: Ref): boolean;
@@ -72,7 +69,7 @@ export interface MeshDeps {
   isServerOnline(): boolean;
   /** Resolves when a node has accepted the signal or refused it. */
   sendSignal(pool: Ref, to: Bytes, body: Bytes): Promise<void>;
-  /** Called when a device that is awake cannot be reached by any path. */
+  /** Called when a device answers this device's signals, but no network path to it works. */
   onUnconnected?(relay: RelayFault): void;
   onPeer(peer: Peer, head: Head): PeerHandlers;
   /** Called when the devices (hex ids) have come online, gone offline or changed their path. */

@@ -1,5 +1,5 @@
-// Manages this device's connections in all its pools. Each pool has its own mesh; the meshes share limits, scores and
-// the relay.
+// Manages this device's connections in all its pools. Each pool has its own mesh. The meshes share the limits, the
+// reliability scores of peers, and the `Relay` that forwards other devices' traffic.
 
 import { type Bytes, type Ref, type ServerFrame, toHex } from '@rockpool/protocol';
 import { logOf } from '../../base/log.ts';
@@ -93,8 +93,8 @@ export class Mesh {
   }
 
   /**
-   * Opens and closes a pool's connections to match the verified devices. `devices` are the devices listed in a chain
-   * that has grown.
+   * Opens and closes a pool's connections to match its verified devices. If a chain has just got new entries, `devices`
+   * are the devices that it lists.
    */
   updateConnections(pool: Ref, devices: Iterable<string> = []): void {
     this.#meshOf(pool)?.update(devices);
@@ -194,7 +194,7 @@ export class Mesh {
     return [...this.#pools.values()].flatMap(({ targets }) => [...targets.values()]);
   }
 
-  /** Reads the chains again for a device that no chain lists so far. If a chain grows, the connections are updated. */
+  /** Fetches the chains again to identify an unknown device. New chain entries then update the connections. */
   async #readChainsOf(pool: Ref, user: Ref, id: string): Promise<void> {
     await this.#deps.pendingChainReads();
     if (this.#deps.device(pool, id) === undefined) await this.#deps.refreshChains(pool, user);

@@ -17,17 +17,17 @@ export interface NeighbourChoiceDeps {
   /** Returns the member's device with this id, if the device is verified and has not expired. */
   device(id: string): MeshDevice | undefined;
   rests(id: string): boolean;
-  /** Returns true if the device has recently been suspended from this role for broken promises. */
+  /** Returns true if the device was recently suspended from this role, because it failed in it too often. */
   hasRested(id: string, role: Role): boolean;
 }
 
 export class NeighbourChoice {
   /**
-   * The neighbours are chosen among the devices that the servers report or that other neighbours are connected to. A
-   * neighbour without a direct path gets a circuit.
+   * The neighbours are chosen among the devices that the servers report online or that other neighbours are connected
+   * to. A neighbour without a direct path is reached through a third device (a circuit).
    */
   neighbours: ReadonlySet<string> = new Set();
-  /** Spares are devices that stand in for unreachable neighbours. A spare counts only if it is reached directly. */
+  /** Spares stand in for unreachable neighbours. A spare is only tried directly, never through a third device. */
   spares: ReadonlySet<string> = new Set();
   readonly #deps: NeighbourChoiceDeps;
   readonly #spares = new Spares();
@@ -45,7 +45,7 @@ export class NeighbourChoice {
     return this.neighbours.has(id) || this.spares.has(id);
   }
 
-  /** [MESH-7] A suspended neighbour is avoided, unless this device would then have no other neighbour. */
+  /** [MESH-7] A neighbour that is suspended as unreliable is avoided, unless no other is directly connected. */
   isAvoided(id: string): boolean {
     const { targets, rests } = this.#deps;
     return rests(id) && [...targets.values()].some((it) => it.direct.active && !rests(it.id));
@@ -72,8 +72,8 @@ export class NeighbourChoice {
   }
 
   /**
-   * Returns no devices if this device has no direct connection, because it is then not part of a cut-off group and
-   * already tries all other devices.
+   * Returns the devices to try so that a connected group does not stay cut off from the rest of the pool. A device
+   * without any direct connection is in no such group, and its search for spares already tries all other devices.
    */
   #nextReachable(): readonly string[] {
     const { self, online, targets } = this.#deps;
@@ -86,8 +86,8 @@ export class NeighbourChoice {
   }
 
   /**
-   * [MESH-5] Returns the devices that the servers do not report, but that this device or a neighbour is connected to.
-   * These devices fill the free places of the full mesh.
+   * [MESH-5] Returns the devices that the servers do not report online, but that this device or a neighbour is
+   * connected to. The list is cut so that the full mesh has at most FULL_MESH_DEVICES_MAX devices.
    */
   #unreported(named: number): readonly string[] {
     const { targets, neighbourMap, online } = this.#deps;
@@ -126,8 +126,8 @@ export class NeighbourChoice {
   }
 
   /**
-   * A neighbour that was suspended as a source of blocks stays connected but does not count, because it must not be the
-   * only way to the other devices.
+   * A neighbour that was suspended for not delivering file blocks stays connected. But it does not count towards the
+   * minimum number of neighbours, because it must not be the only route to the other devices.
    */
   #countsAsNeighbour(id: string): boolean {
     return this.#isUsable(id) && !this.#deps.hasRested(id, 'source');

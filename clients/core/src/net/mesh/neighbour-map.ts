@@ -71,8 +71,8 @@ export class NeighbourMap {
   }
 
   /**
-   * Returns the next hop for a signal: the neighbour that leads to the id closest to the target's, among the neighbours
-   * and their neighbours. In the skip graph (neighbours.ts), that hop is a step towards the target.
+   * Returns the next hop for a signal. It finds the device within two hops whose id is closest to the target's, and
+   * returns the neighbour that leads to it. In the skip graph (neighbours.ts), a closer id is fewer hops away.
    */
   towards(target: string, passed: readonly string[]): Peer | undefined {
     let best: { peer: Peer; device: string } | undefined;

@@ -1,6 +1,6 @@
 // [MESH-9] Keeps the mesh from splitting. A few devices that reach each other can have enough neighbours and still be
-// cut off from all other devices. So a device that cannot reach the next id of the ring connects to the first reachable
-// device after that id. All ids are in hex.
+// cut off from all others. So a device that cannot reach its successor in the ring of sorted device ids connects to the
+// first reachable device after the successor. All ids are in hex.
 
 import { countBefore } from '../../base/sorted-index.ts';
 import { SPARES_TRIED_QUICKLY } from '../limits.ts';
@@ -25,8 +25,8 @@ export class NextReachable {
   ): readonly string[] {
     const own = countBefore(ring, (id) => id < self);
     const idAt = (step: number) => ring[(own + step) % ring.length] ?? '';
-    // If the connection to the reached device is lost, the network may have changed, so the devices that failed earlier
-    // get another try.
+    // If the connection to the successor's stand-in is lost, the network may have changed, so the devices that failed
+    // earlier get another try.
     if (this.#reached !== undefined && contactOf(this.#reached, idAt(1)) !== 'connected')
       this.reset();
     const pace = this.#failures < SPARES_TRIED_QUICKLY ? ATTEMPTS_MAX : 1;
@@ -34,7 +34,7 @@ export class NextReachable {
     for (let step = 1; step < ring.length && tried.length < pace; step++) {
       const id = idAt(step);
       const contact = contactOf(id, idAt(1));
-      // The next id is a neighbour, which is tried anyway.
+      // The successor is a regular neighbour, so no stand-in is needed unless connecting to it has failed.
       if (step === 1 && contact !== 'failed') {
         this.reset();
         return [];

@@ -26,7 +26,7 @@ export interface Peer extends FileConnection {
   readonly device: string;
   readonly user: string;
   readonly controlBufferedBytes: number;
-  /** A circuit has no extra connections. */
+  /** Undefined if this connection is a circuit, which is relayed by a third device. */
   readonly extra?: Extra | undefined;
   /** True if the data goes through a TURN server. */
   readonly relayed: boolean;
@@ -36,8 +36,8 @@ export interface Peer extends FileConnection {
   readonly score?: Score;
   readonly roundTripMs: number | undefined;
   /**
-   * The last time at which blocks of any transfer or circuit were arriving from the device. A newly requested block
-   * waits behind those blocks.
+   * The last time at which any bulk data arrived from the device. While such data flows, a newly requested block may be
+   * late only because it is queued behind that data.
    */
   bulkMovedMs?: number;
   /** The time at which the peer last finished sending a block that this device had requested. */

@@ -1,5 +1,5 @@
-// Manages the connections of one pool: opens the wanted connections, closes the others, and handles the frames with
-// which devices carry signals and circuits for each other.
+// Manages the connections of one pool: opens the wanted ones and closes the others. Also handles the frames with which
+// devices forward WebRTC signals and circuits (encrypted tunnels) for each other.
 
 import {
   type Bytes,
@@ -51,7 +51,7 @@ export interface MeshComponents {
   makeSpace(): boolean;
 }
 
-/** These frame types show that records or files are moving, in either direction. */
+/** A frame of one of these types shows that the two devices are syncing, so their connection is not idle. */
 const TRAFFIC = new Set(['vector', 'records', 'early', 'loose']);
 
 export class PoolMesh {
@@ -66,15 +66,12 @@ export class PoolMesh {
   readonly #routes: SignalRoutes;
   readonly #circuits: PoolCircuits;
   readonly #sources: DistantSources;
-  /** Stores the last `links` frame sent on each connection, as a string, so that an unchanged frame is not sent again. */
+  /** The last `links` frame (this device's list of connections) sent to each peer, so that only changes are sent. */
   readonly #told = new WeakMap<Peer, string>();
-  /**
-   * For each device id, the time at which a connection that the device wanted was closed to make space for another
-   * connection.
-   */
+  /** For each device id, when a connection that the device still wanted was closed because of the connection limit. */
   readonly #evictedAtMs = new Map<string, number>();
   #wanted: ReadonlySet<string> = new Set();
-  /** The neighbours and spares among the wanted devices. */
+  /** The part of `#wanted` that was chosen as neighbours, or as spares that stand in for unreachable neighbours. */
   #chosen: ReadonlySet<string> = new Set();
   #cancelTelling: (() => void) | undefined;
   #cancelUpdate: (() => void) | undefined;
@@ -135,8 +132,8 @@ export class PoolMesh {
   }
 
   /**
-   * A device also counts as reachable through its connections, because the servers stop reporting a device that has
-   * lost its socket even while it is connected to peers.
+   * Returns true if the servers report the device online, or if this device or a neighbour is connected to it. A device
+   * that has lost its WebSocket is reported offline, but may still be connected to peers.
    */
   isReachable(device: string): boolean {
     const isConnected = this.targets.get(device)?.peer !== undefined;
@@ -153,8 +150,8 @@ export class PoolMesh {
   }
 
   /**
-   * Opens and closes connections. `devices` are the ids (hex) of devices that came online, went offline or are listed
-   * in a chain that has grown.
+   * Opens and closes connections. `devices` are the ids (hex) of devices that came online, went offline, or are listed
+   * in a chain that has just got new entries.
    */
   update(devices: Iterable<string> = []): void {
     if (this.#isStopped) return;
@@ -198,11 +195,11 @@ export class PoolMesh {
       if (target?.direct.connectIfIdle()) changed.add(id);
       target?.wantCircuit(needed.has(id) ? delayMs : undefined);
     }
-    // Another update follows until the connections match the wanted set, because unwanted connections expire and may
-    // free space for wanted connections.
+    // Updates repeat until the connections match the wanted set. Unwanted connections time out in the meantime, which
+    // may make room under the connection limit for wanted ones.
     const isSettled =
       this.targets.size === wanted.size && [...wanted].every((id) => this.targets.has(id));
-    // Spares need a later update too, because they are dropped once the neighbours are reached.
+    // Spares, which stand in for unreachable neighbours, need a later update to drop them once the neighbours connect.
     if (!isSettled || choice.spares.size > 0) this.#updateLater();
     this.tellNeighboursSoon();
     mesh.onChanged(pool, changed);
@@ -277,8 +274,8 @@ export class PoolMesh {
   }
 
   /**
-   * Schedules sending the list of connections. Every neighbour gets the list, so the delay grows with the number of
-   * connections, which batches more changes.
+   * Schedules sending this device's list of connections to every peer. With more peers that costs more, so the delay
+   * grows with their number, to batch more changes.
    */
   tellNeighboursSoon(): void {
     if (this.#isStopped || this.#cancelTelling || this.#peers().length === 0) return;
@@ -319,7 +316,7 @@ export class PoolMesh {
     return [...this.targets.values()].flatMap(({ peer }) => peer ?? []);
   }
 
-  /** [MESH-6] Returns true if a connection or attempt is kept although this device does not want it. */
+  /** [MESH-6] Returns true if a connection or attempt that this device does not want should stay open anyway. */
   #isKept(target: Target): boolean {
     const { id, peer, direct, circuit } = target;
     const nowMs = this.#components.mesh.platform.clock.nowMs();
@@ -348,8 +345,8 @@ export class PoolMesh {
   }
 
   /**
-   * Returns false for a while after the device's connection was closed to make space. A device that asks for a
-   * connection does not say why, so without this pause the asking devices would displace each other endlessly.
+   * Returns true if an idle connection may be closed to make room for this device's incoming one. It is false for a
+   * while after the device was itself evicted: requests carry no priority, so devices would evict each other endlessly.
    */
   #mayNeed(id: string): boolean {
     const nowMs = this.#components.mesh.platform.clock.nowMs();
@@ -381,8 +378,8 @@ export class PoolMesh {
   }
 
   /**
-   * Removes an unwanted target if its signal or offer started no attempt, so that the target does not count against the
-   * connection limit.
+   * An incoming signal or offer creates a `Target` for its sender. If no connection attempt followed and this device
+   * does not want one, the target is removed, so that it does not count against the connection limit.
    */
   #removeIfIdle(target: Target): void {
     const { id, peer, direct, circuit } = target;
@@ -424,7 +421,7 @@ export class PoolMesh {
         this.#offerCircuits();
         handlers.onBulkOpen();
       },
-      // Circuits are served first, because this device's own uploads would fill the channel again.
+      // Traffic that is relayed for other devices goes first, or this device's own uploads would refill the channel.
       onBulkDrained: () => {
         relay.onDrained(peer);
         handlers.onBulkDrained();

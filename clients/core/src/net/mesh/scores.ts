@@ -1,5 +1,5 @@
-// [MESH-7] Counts the promises that other devices have broken (strikes). After too many strikes, a device is suspended
-// from a role for a while (a rest). A score comes only from what this device has seen itself, and is never sent.
+// [MESH-7] Counts the failures of other devices (strikes), such as not sending a promised block. After too many, a
+// device is suspended from that role for a while (a rest). Scores come only from local observation and are never sent.
 
 import { exponentialMs } from '@rockpool/async/backoff';
 import type { Clock } from '../../base/ports.ts';
@@ -21,13 +21,13 @@ import type { Credibility } from './credibility.ts';
 export type Role = 'source' | 'neighbour' | 'forwarder' | `relay to ${string}`;
 
 /**
- * A relay has a separate score for each device (hex id) behind it, because that device can cause strikes too. Such
- * strikes must not affect the relay's other pairs of devices.
+ * A relay has a separate score for each destination device (hex id). A failure may be the destination's fault, and must
+ * not keep the relay from being used for other destinations.
  */
 export const relayTo = (device: string): Role => `relay to ${device}`;
 
 export interface Score {
-  /** Records that the device has broken a promise in this role. */
+  /** Records that the device has failed in this role. */
   strike(role: Role): void;
   /** Records that the device has sent a valid block. */
   onBlock?(): void;
@@ -35,7 +35,7 @@ export interface Score {
   credibility?(): number;
   /** [MESH-12] Returns true if the device has broken most of its promises to send blocks. */
   isSilent?(): boolean;
-  /** Returns a penalty for recent strikes and suspensions, which is 0 for a device that has kept its promises. */
+  /** Returns a penalty for the device's recent strikes and suspensions in this role, or 0 if it has none. */
   penalty(role: Role): number;
   rests(role: Role): boolean;
   /** Ends the device's suspension early, because the user wants another try. */

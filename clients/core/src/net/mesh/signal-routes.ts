@@ -9,8 +9,8 @@ import type { Peer } from './peer.ts';
 type SignalFrame = Extract<ChannelFrame, { type: 'signal' }>;
 
 /**
- * A route that starts at a connected device. `ahead` lists the hops and ends with the recipient; where the list has
- * gaps, each device chooses the next hop itself.
+ * A route through other devices, starting at the peer `first`. `ahead` lists the known hops and ends with the
+ * recipient. A device that is not connected to the next listed hop chooses one itself.
  */
 export interface PeerRoute {
   readonly first: Peer;
@@ -42,15 +42,15 @@ export class SignalRoutes {
   }
 
   /**
-   * Chooses the route to a device. `unanswered` counts the consecutive attempts that got no answer; such attempts
-   * rotate through the possible routes.
+   * Chooses the route to a device. `unanswered` is the number of consecutive connection attempts that got no answer,
+   * and rotates the choice through the possible routes.
    */
   choose(to: Bytes, unanswered: number): Route {
     const { neighbourMap, self } = this.#deps;
     const id = toHex(to);
     const peer = this.#deps.peerOf(id);
     const isOnline = this.#deps.isServerOnline();
-    // A direct connection needs signals only when its path is broken, and the connections to members may then be broken too.
+    // An open direct connection signals only after its network path broke, so routes through peers may be broken too.
     if (isOnline && peer !== undefined && peer.through === undefined) return 'server';
     if (isOnline && unanswered % 2 === 1) return 'server';
     if (peer?.through !== undefined) return { first: peer, ahead: [to] };

@@ -1,6 +1,6 @@
-// [MESH-2] Chooses spare neighbours. In a large pool, the neighbours that the skip graph names may all be unreachable.
-// A device with too few direct connections then tries other devices, and keeps the devices that it reaches. All ids are
-// in hex.
+// [MESH-2] Chooses spare neighbours. In a large pool, a device has only a few regular neighbours (neighbours.ts), which
+// may all be unreachable. A device with too few direct connections then tries other devices, and stays connected to
+// those that it reaches. All ids are in hex.
 
 import { DIRECT_NEIGHBOURS_MIN, SPARES_TRIED_QUICKLY } from '../limits.ts';
 

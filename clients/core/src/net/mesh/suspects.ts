@@ -1,5 +1,5 @@
-// Decides whether a relay is to blame for an unanswered request. Either the relay or the device behind it has failed,
-// so the relay gets a strike only if that device soon answers by another route.
+// Decides whether a relay is to blame for an unanswered request. Either the relay or the destination device has failed,
+// so the failure counts against the relay only if the destination soon answers by another route.
 
 import type { Clock } from '../../base/ports.ts';
 import type { Peer } from './peer.ts';

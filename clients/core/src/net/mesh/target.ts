@@ -1,4 +1,5 @@
-// Represents another device in one pool to which this device is or should be connected, directly or else by a circuit.
+// Represents another device in one pool to which this device is or should be connected: directly, or else by a circuit
+// (an encrypted tunnel through a third device).
 
 import { type Head, toHex } from '@rockpool/protocol';
 import type { DeviceView } from '../../view/pool.ts';
@@ -92,7 +93,7 @@ export class Target {
     this.circuit.want(this.direct.active === undefined ? delayMs : undefined);
   }
 
-  /** Lets downloads request blocks from the device again after its suspension. */
+  /** Lets downloads request blocks from the device again, after it was suspended for failing to deliver them. */
   onRestEnded(): void {
     const { peer } = this;
     if (peer?.bulkOpen) this.#handlers.get(peer)?.onBulkOpen();

@@ -69,7 +69,7 @@ export class PathChoice {
     return turn === undefined ? undefined : { stun: [], turn, relayOnly: true };
   }
 
-  /** Returns the message for the user if no device can be reached. */
+  /** Returns a message for the user if no connection is possible: the address is hidden, and there is no TURN relay. */
   get cannotConnect(): Text | undefined {
     return this.lacksRelay ? say('cannotConnect') : undefined;
   }

@@ -27,7 +27,7 @@ export function explainError(attempt: FailedAttempt): PathError {
   };
 }
 
-/** Returns why no TURN relay has helped, or undefined if only the other device can tell. */
+/** Returns why the attempt failed through TURN too, or undefined if the cause may lie with the other device. */
 export function relayFaultOf({
   own,
   other,

@@ -16,8 +16,8 @@ import {
 
 const DAY_MS = 24 * 60 * 60_000;
 /**
- * At this interval the byte count is stored, and paused relaying is checked again. Polling is needed because no event
- * reports a charged battery.
+ * At this interval the device stores the byte count and, if relaying is paused, checks whether it may resume. It has to
+ * poll, because no event reports a charged battery.
  */
 const CHECK_MS = 10_000;
 const ROW_BYTES_MAX = 256;

@@ -40,8 +40,8 @@ export class Relays {
   }
 
   /**
-   * Requests the relays. If the relays are missing or due for renewal, the promise resolves only when the request has
-   * succeeded or failed.
+   * Requests the TURN servers and credentials from a node. The promise waits for the outcome only if the current ones
+   * are missing or due for renewal.
    */
   refresh(): Promise<void> {
     this.#asking ??= this.#ask().finally(() => {

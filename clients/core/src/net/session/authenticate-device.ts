@@ -24,7 +24,7 @@ export interface SessionDevice {
 
 interface AuthenticationOptions {
   readonly origin: string;
-  /** Returns the current time by the servers' clock. The time in the hello is too old if the socket has waited for the user. */
+  /** Returns the servers' current time. The time in the node's hello is stale if the user took long to sign in. */
   readonly nowMs: () => number;
   /**
    * Sends the servers the chain entries that they lost. The function is undefined if the caller only wants to find out

@@ -6,7 +6,7 @@ import { ERRORS, type ErrorCode } from '@rockpool/protocol';
 import type { Random } from '../../base/ports.ts';
 import type { NodeStatuses } from './node-status.ts';
 
-/** After these errors, another try would be refused too until something else has changed. */
+/** Repeating a request does not help after these errors, because a chain or the recipient's state must change first. */
 const FINAL: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
   'CHAIN_CONFLICT',
   'CHAIN_STALE',
@@ -27,7 +27,7 @@ export function isTransient(code: ErrorCode): boolean {
 /** `others` are the running nodes except the node that refused the request. */
 export function nextTry(code: ErrorCode, others: NodeStatuses): NextTry {
   if (!isTransient(code)) return 'none';
-  // A node may be cut off from the leader, while another node reaches both.
+  // This node may be cut off from the Raft leader, while another node can still reach the leader.
   const isCutOff = code === 'CLUSTER_UNAVAILABLE' && others.length > 0;
   return isCutOff || ERRORS[code].retry === 'elsewhere' ? 'elsewhere' : 'here';
 }

@@ -95,8 +95,9 @@ export class NodeConnection {
   }
 
   /**
-   * Returns true if the device must have slept, because a running device would have closed a socket that was silent for
-   * this long. Returns false while listeners depend on the socket, which is then only probed.
+   * Returns true if the socket has been silent for longer than the heartbeat allows, so the device must have slept.
+   * Always returns false while an operation such as pairing is bound to the socket by `onEnded`, so that the socket is
+   * pinged rather than closed.
    */
   get hasSlept(): boolean {
     if (this.#endListeners.size > 0) return false;
@@ -146,8 +147,8 @@ export class NodeConnection {
   }
 
   /**
-   * Sends a ping at once, and closes the socket if no reply arrives soon. The timeout is longer while listeners depend
-   * on this connection, so that a slow network does not end the connection.
+   * Sends a ping at once, and closes the socket if no reply arrives soon. The timeout is longer while an operation such
+   * as pairing is bound to the socket by `onEnded`, so that a slow network does not abort that operation.
    */
   async probe(): Promise<void> {
     const silenceMs =
@@ -163,8 +164,8 @@ export class NodeConnection {
   }
 
   /**
-   * Sends a signal. Nodes answer a signal only to refuse it (HUB-14), so any other frame counts as proof that the node
-   * is reachable.
+   * Sends a WebRTC signal. A node replies only to refuse it (HUB-14), so no reply means success. If no frame at all
+   * arrives in that time, a ping checks that the node is still reachable.
    */
   #signal(frame: NodeRequest): Promise<RequestOutcome> {
     if (this.#signals.size >= SIGNALS_PENDING_MAX)

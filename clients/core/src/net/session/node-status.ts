@@ -1,5 +1,5 @@
-// Tracks which nodes are running, for display. The nodes detect a crash some seconds late, so a node whose socket has
-// just broken counts as stopped until the cluster's node list is up to date.
+// Tracks which nodes are running, for display. The cluster takes some seconds to notice that a node has crashed. So
+// when the socket to a node breaks, the node counts as stopped for that long, whatever the cluster reports.
 
 import type { NodeState } from '@rockpool/protocol';
 import type { NodeView } from '../../view/client.ts';
@@ -63,8 +63,8 @@ export function nodeViews(statuses: NodeStatuses, nowMs: number): readonly NodeV
 }
 
 /**
- * A Raft group may have just three voters, so a majority is certain to remain only if at most one node out of three or
- * more has stopped.
+ * Even in a large cluster a Raft group may have only three voters, so two stopped nodes may cost it its majority. With
+ * fewer than three nodes, one stopped node does.
  */
 export function mayLackMajority(statuses: NodeStatuses): boolean {
   const stopped = statuses.filter(({ up }) => !up).length;

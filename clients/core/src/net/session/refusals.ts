@@ -11,7 +11,7 @@ import {
 import { say } from '../texts.ts';
 import type { RequestOutcome } from './node-connection.ts';
 
-/** Maps each lasting refusal to the flags that the view shows for it. */
+/** Maps each reason for which the servers keep refusing this device to the flags that the view shows. */
 export const REFUSED_VIEWS = {
   cluster: { isOtherCluster: true },
   device: { isDeviceUnknown: true },
@@ -34,7 +34,7 @@ export function reconnectMaxMs(refused: keyof typeof REFUSED_VIEWS | undefined):
     : RECONNECT_MAX_MS;
 }
 
-/** Returns the kind of a lasting refusal, or undefined if the next try may succeed. */
+/** Returns why the servers will keep refusing this device, or undefined if the next try may succeed. */
 export function refusedAs(
   { code }: Refusal,
   { grace }: ServerHello,
@@ -44,7 +44,7 @@ export function refusedAs(
   return code === 'AUTH_DEVICE_UNKNOWN' && grace === undefined ? 'device' : undefined;
 }
 
-/** Returns true if the servers do not know the device and are in a recovery window, in which they may have lost the device. */
+/** Returns true if the servers do not know the device and were recently restored from a backup, which may lack it. */
 export function isLostByServers(
   answer: Exclude<RequestOutcome, 'closed'>,
   { grace }: ServerHello,

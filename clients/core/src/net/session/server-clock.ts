@@ -1,5 +1,5 @@
 // Estimates the servers' time from the time in each hello frame. When this device's clock jumps, because it was set or
-// the device slept, a node is asked again.
+// the device slept, the time is fetched from a node again.
 
 import type { ServerHello } from '@rockpool/protocol';
 import type { Platform } from '../../base/ports.ts';
@@ -11,7 +11,7 @@ import { openNodeConnection } from './open-node-connection.ts';
  */
 const CLOCK_ERROR_MAX_MS = 5 * 60_000;
 const CHECK_MS = 10_000;
-/** The threshold is above a minute, because browsers delay the timers of background pages by up to a minute. */
+/** A timer that is off by more than this shows a clock jump. Browsers delay background timers by up to a minute. */
 const CLOCK_JUMP_MIN_MS = 90_000;
 
 export class ServerClock {

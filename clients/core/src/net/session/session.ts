@@ -96,11 +96,11 @@ export class Session {
   #usedMs = 0;
   #stopped = false;
   #isErrorShown = false;
-  /** The reason for a lasting refusal: another cluster answers, or the servers do not accept this device. */
+  /** Why this device cannot go online however often it retries: it has reached a different cluster, or is refused. */
   #refused: keyof typeof REFUSED_VIEWS | undefined;
   /** The error is set while no running node speaks this client's protocol version. */
   #versionError: ActionError | undefined;
-  /** The names of the nodes that have answered in another version. */
+  /** The names of the nodes whose hello had a different protocol version. */
   readonly #ofOtherVersion = new Set<string>();
   #cancelRetry: () => void = () => {};
   #cancelRecoveryTimer: () => void = () => {};
@@ -112,7 +112,7 @@ export class Session {
     this.#serverClock = new ServerClock(platform, () => deps.onServerTime());
   }
 
-  /** The socket connects and authenticates at once, but counts as online only after `ready`. */
+  /** Connects and authenticates at once, but the session counts as online only once `ready` has resolved. */
   start(ready?: Promise<void>): void {
     this.#ready = ready;
     this.#serverClock.start();
@@ -261,14 +261,14 @@ export class Session {
     this.#connection?.endRest();
   }
 
-  /** Agents never slow their heartbeat, because other devices count on reaching them. */
+  /** Agents, which do not set `poolsSleep`, never slow their heartbeat, because other devices rely on reaching them. */
   get #mayRest(): boolean {
     const { clock, poolsSleep } = this.#platform;
     const isUnused = clock.nowMs() > this.#usedMs + RESTING_AFTER_MS;
     return poolsSleep === true && this.#isAuthenticated && isUnused;
   }
 
-  /** A page that becomes visible again may have been frozen, so it must not trust its old state or wait on a dead socket. */
+  /** Checks or replaces the socket when the page becomes visible, because it may have died in a frozen page. */
   onVisibilityChanged(): void {
     const isBack = !this.#platform.visibility?.isHidden();
     if (isBack && this.#connection?.hasSlept) this.#connection.close();
@@ -300,7 +300,7 @@ export class Session {
     };
     const helloMs = this.#attempt < SILENT_ATTEMPTS_MAX ? HELLO_TIMEOUT_MS : SLOW_HELLO_TIMEOUT_MS;
     const connection = new NodeConnection(sockets, clock, path, events, helloMs);
-    // The socket may have ended while it was opened.
+    // The socket may already have closed during the constructor call.
     if (!connection.ended) this.#connection = connection;
     this.#deps.onChange();
   }
@@ -474,8 +474,8 @@ export class Session {
       if (this.#refused === 'forgotten') this.#refused = undefined;
       return this.#notifyError(refusalMessage(refusal, hello));
     }
-    // On a device that counts as signed out, the user is offered to delete its data. So if the reason for the refusal
-    // is unclear, the decision waits for the next attempt.
+    // A device that counts as signed out offers the user to delete its data, so that state must not be set by mistake.
+    // If the servers do not say why they refuse the device, the next attempt asks again.
     const mayBeLost = refused === 'device' && this.#refused !== 'device';
     const why = mayBeLost ? await this.#deps.whyUnknown(askOver(connection)) : refused;
     if (why === undefined || this.#isAuthenticated) return;
@@ -483,7 +483,7 @@ export class Session {
     this.#settleWaiters('auth');
   }
 
-  /** Shows a lasting error only once until the next successful authentication. */
+  /** Shows at most one error until the next successful authentication, so that retries do not repeat it. */
   #notifyError(text: Text): void {
     if (this.#isErrorShown) return;
     this.#isErrorShown = true;

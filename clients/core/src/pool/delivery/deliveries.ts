@@ -1,7 +1,7 @@
-// Tracks how much of each log each recipient has. Devices pass these claims on, so that an author learns of a delivery
-// through whichever member carried it. Claims are unverified and affect only the status on the screen. While the author
-// is online, updates go only towards the author's devices: if every device learned of every other, the cost of a
-// message would grow with the square of the pool's size. The other neighbours are told once the author is offline.
+// Tracks delivery receipts, called claims: "this recipient has this log up to this length". Devices forward claims, so
+// that an author learns of a delivery through any member. Claims are unverified and affect only the displayed status.
+// While the author is online, claims go only towards the author's devices, because flooding them would cost O(n²) per
+// message. The other neighbours get them once the author is offline.
 
 import {
   DELIVERY_LOGS_PER_FRAME_MAX,
@@ -34,7 +34,7 @@ export interface DeliveriesDeps {
     /** Returns the number of the recipient for whom a device (hex id) fetches messages. */
     ofDevice(device: string): number | undefined;
   };
-  /** Returns the length of a log on this device, counting only the part whose delivery is shown to the log's author. */
+  /** Returns the length of this device's copy of a log, limited to the part for which a delivery status is shown. */
   lengthOf(logKey: string): number;
   /** Returns the online devices (hex ids) of the user who writes the log, which may include this device. */
   authorDevices(logKey: string): readonly string[];
@@ -44,15 +44,15 @@ export interface DeliveriesDeps {
 interface PeerDeliveryState {
   /** For each log key, the length of the log that the peer last reported to store. */
   readonly stored: Map<string, number>;
-  /** For each log key, the log's change count and the peer's stored length at the time when the peer was last updated. */
+  /** For each log key, its counter in `#changes` and the peer's stored length when claims were last sent to it. */
   readonly told: Map<string, { readonly change: number; readonly stored: number }>;
 }
 
 interface Claim {
   readonly length: number;
   /**
-   * The log's change count when this claim was made. With the count, a change needs no bookkeeping for neighbours that
-   * are not updated.
+   * The log's counter in `#changes` when this claim was recorded. Comparing counters shows which claims a neighbour has
+   * not been sent, so no queue per neighbour is needed.
    */
   readonly change: number;
   /** The device (hex id) that passed the claim on, and so need not be sent the claim. */
@@ -67,9 +67,9 @@ export class Deliveries {
   readonly #unsaved = new Set<string>();
   /** The logs that have unsent updates, or whose route to the author may have changed. */
   readonly #due = new Set<string>();
-  /** The logs whose updates go to all neighbours, because an update came from a device that found no route to the author. */
+  /** The logs whose claims go to all neighbours, because a claim came from a device that had no route to the author. */
   readonly #spreading = new Set<string>();
-  /** For each log key, the number of changes since the pool was opened. */
+  /** For each log key, how often its claims have changed since the pool was opened. */
   readonly #changes = new Map<string, number>();
   #cancelTimer: (() => void) | undefined;
 
@@ -111,8 +111,8 @@ export class Deliveries {
   }
 
   /**
-   * Marks all logs as due after devices have come or gone, because other neighbours may need the claims that were not
-   * sent to them.
+   * Schedules sending the claims of all logs after devices have connected or disconnected. The route to an author may
+   * then lead through a neighbour that has not got them.
    */
   onPathsChanged(): void {
     for (const logKey of this.#lengths.keys()) this.#due.add(logKey);
@@ -120,8 +120,8 @@ export class Deliveries {
   }
 
   /**
-   * Records how much of these logs a connected device (hex id) stores. The device accepts claims up to these lengths,
-   * so such claims are sent to it.
+   * Records how much of these logs a connected device (hex id) stores. A device accepts claims only up to the length of
+   * its own copy, so this also schedules sending it the claims that it can newly accept.
    */
   onStored(holder: string, lengths: readonly LogLength[]): void {
     if (this.#deps.recipients.all().size === 0) return;
@@ -232,7 +232,7 @@ export class Deliveries {
     return [];
   }
 
-  /** Saves the changed claims. If the store is full, other devices send the claims again. */
+  /** Saves the changed claims. A failed write, as on a full store, does no harm, because peers send them again. */
   save(): void {
     const { writer, pool } = this.#deps;
     this.#cancelTimer?.();

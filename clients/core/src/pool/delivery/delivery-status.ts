@@ -17,8 +17,8 @@ export interface DeliveryStatus {
   /** The recipients who are known to have the message: members or, in "My devices", devices. */
   readonly reached: readonly Id[];
   /**
-   * The recipients who are known to lack the message. A recipient of whom nothing is known is in neither `reached` nor
-   * `awaited`; in a pool of over 100 that applies to everybody.
+   * The recipients who are known to lack the message. A recipient whose state is unknown is in neither `reached` nor
+   * `awaited`. In a pool of over 100 members, the state of every recipient is unknown.
    */
   readonly awaited: readonly Id[];
   /** True if no recipient is missing from `reached`. */
@@ -28,8 +28,8 @@ export interface DeliveryStatus {
   /** Set if the message has no recipient, and the whole message is in the pool backup. */
   readonly isBackedUp?: true;
   /**
-   * Set if some recipient would not be notified of the message if this device stopped at once, so the user must not
-   * consider the message sent.
+   * Set while a push notification about the message is still pending. If this device stopped, some recipient would not
+   * be notified, so the message must not be shown as sent.
    */
   readonly isUnpushed?: true;
   /** The number of other devices that are known to have the whole message, including the user's own devices. */
@@ -56,8 +56,8 @@ export function deliveryStatus(entry: Message, pool: Pool): DeliveryStatus | und
   const isUploaded = isInMailbox(entry, pool);
   const isKnown = entry.kind === 'text' || entry.transfer.isUnsent || !ofRecord.isDelivered;
   if (!isDelivered && !isUploaded && (!isKnown || mayBeRestored(entry, pool))) return undefined;
-  // A message counts as seen only if it is delivered, because somebody who has seen a file's card, or a text before its
-  // edit, may still lack the message.
+  // A read receipt alone is not enough. The reader may have seen a file's message without downloading the file, or a
+  // text before it was edited.
   const isSeen = isDelivered && (entry.seenBy?.length ?? 0) > 0;
   const state = isSeen ? 'seen' : isDelivered ? 'delivered' : isUploaded ? 'left' : 'here';
   const isWithAll = all > 0 && reach.reached.length === all;
@@ -70,8 +70,8 @@ export function deliveryStatus(entry: Message, pool: Pool): DeliveryStatus | und
 }
 
 /**
- * Returns the delivery status only if its state is `here`. The function is meant for passes over all messages, so it
- * skips counting the recipients of messages in the mailbox.
+ * Returns the delivery status only if the message is neither delivered nor in the mailbox (`here`). For loops over all
+ * messages this is faster than `deliveryStatus`, because it does not count the recipients of uploaded messages.
  */
 export function statusIfHere(entry: Message, pool: Pool): DeliveryStatus | undefined {
   const status = entry.mine && !isInMailbox(entry, pool) ? deliveryStatus(entry, pool) : undefined;
@@ -93,7 +93,7 @@ function mayBeRestored(
   );
 }
 
-/** Returns who has the message's record: the text with its newest edit, or the file's card. */
+/** Returns who has the message's record: a text with its newest edit, or a file's message without the content. */
 function recordReach(entry: Message, { id, members, delivery = [] }: Pool): Reach {
   const copies = entry.heldByOthers;
   if (entry.whisperTo !== undefined) {
@@ -121,7 +121,7 @@ function recordReach(entry: Message, { id, members, delivery = [] }: Pool): Reac
   return { reached, awaited, copies, all: recipients.length, isDelivered: isDelivered || isSeen };
 }
 
-/** Returns who has both the card and the content of the file. */
+/** Returns who has both a file's message and its content. `card` says who has the message. */
 function contentReach({ transfer }: FileEntry, { members }: Pool, card: Reach): Reach {
   const { holders = [], delivery } = transfer;
   const hasContent = (id: Id) =>

@@ -1,6 +1,6 @@
-// Counts how many other devices store each record, from the vectors that they sent. The vectors are saved across
-// restarts, because devices keep what they have stored. A device whose keys were renewed counts as the same device;
-// devices that have expired, were revoked, have signed out or have long been silent do not count.
+// Counts how many other devices store each record, from the log lengths (vectors) that they report. The vectors are
+// saved across restarts, because devices keep what they have stored. A device whose keys were renewed counts as the
+// same device. Devices that have expired, were revoked, have signed out or have long been unheard of do not count.
 
 import {
   array,
@@ -77,7 +77,7 @@ export class RecordHolders {
   readonly #copies = new Map<string, Copies>();
   /** For each device id, the time at which the device last showed that it exists. */
   readonly #heardMs = new Map<string, number>();
-  /** Caches the results of `counted` on which the current counts are based. */
+  /** For each device id, the result of `counted` when the copies were counted, so that changes can be detected. */
   readonly #inUse = new Map<string, string | undefined>();
   /** For each device id, the numbers of the pages that have changed since the last save. */
   readonly #unsaved = new Map<string, Set<number>>();
@@ -110,8 +110,8 @@ export class RecordHolders {
   }
 
   /**
-   * [CLI-52] Returns the newest id (hex) of a device if its copies count, or undefined if the device is out of use or
-   * has long been silent.
+   * [CLI-52] Returns the newest id (hex) of a device whose copies count. Returns undefined if the device is out of use,
+   * or is silent: not heard of for SILENT_DEVICE_MS.
    */
   readonly counted = (device: string): string | undefined => {
     const id = this.#deps.deviceInUse(device);
@@ -120,7 +120,7 @@ export class RecordHolders {
     return this.#deps.nowMs() - heardMs < SILENT_DEVICE_MS ? id : undefined;
   };
 
-  /** Records that a device (hex id) existed at this time. Returns true if the device's copies count again as a result. */
+  /** Records a sign of life from a device (hex id). Returns true if that makes its copies count again. */
   heardOf(device: string, claimedMs: number): boolean {
     const ms = Math.floor(Math.min(claimedMs, this.#deps.nowMs()));
     if (ms < (this.#heardMs.get(device) ?? 0) + HEARD_STEP_MS) return false;
@@ -135,7 +135,7 @@ export class RecordHolders {
     return isBack;
   }
 
-  /** Returns true if a call of `devicesChanged` is due, because a device is back or may have fallen silent. */
+  /** True if `devicesChanged` must be called: a long-absent device is back, or one may have been gone too long. */
   get isOutdated(): boolean {
     return this.#deps.nowMs() >= this.#checkedMs + HEARD_STEP_MS;
   }
@@ -187,7 +187,7 @@ export class RecordHolders {
     return author === undefined || author === this.#self ? copies : copies + 1;
   }
 
-  /** Counts like `count`, but includes silent devices, because a record need not be sent to them again. */
+  /** Like `count`, but includes devices that have long been unheard of, because the record was delivered to them. */
   reached(logKey: string, seq: number): number {
     const devices = [deviceOf(logKey), ...this.devicesWith(logKey, seq)];
     const inUse = devices.flatMap((device) => this.#deps.deviceInUse(device) ?? []);
@@ -224,8 +224,8 @@ export class RecordHolders {
   }
 
   /**
-   * [CLI-47] Forgets what a device (hex id) has reported. The change is saved at once, because the event that causes it
-   * comes only once.
+   * [CLI-47] Forgets the log lengths that a device (hex id) has reported, after its store was restored from an older
+   * copy. The change is saved at once, because the device's notice of the restore is handled only once.
    */
   forget(device: string): void {
     this.#dropVector(device);
@@ -248,9 +248,8 @@ export class RecordHolders {
   }
 
   /**
-   * Drops the lengths that a device reported under a former id and has repeated under a later id. Otherwise each
-   * renewal of keys would add another length for each log of the pool. Logs for which `isKept` is true keep their
-   * lengths under every id.
+   * A device gets a new id when it renews its keys. This drops the log lengths under its old id that it has reported
+   * again under a newer one, so that storage does not grow with each renewal. Logs that match `isKept` are exempt.
    */
   dropRepeated(
     renewedAs: (device: string) => string | undefined,

@@ -1,6 +1,5 @@
-// Saves the lengths of logs whose newest records were shown before they were stored. Those records are lost when the
-// program ends, but the user must still be told that messages are missing. The lengths in peers' vectors are not used
-// for this, because they are mere claims.
+// Saves the log lengths that early records prove. Early records are only in memory, but after a restart the user must
+// still be told that messages are missing. The lengths that peers report are not used, because they are unverified.
 
 import { array, decodeCbor, encodeCbor, type Ref, text, tuple, uint } from '@rockpool/protocol';
 import type { Platform } from '../../base/ports.ts';

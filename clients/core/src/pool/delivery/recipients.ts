@@ -65,7 +65,7 @@ export class Recipients {
     if (this.all().size === 0) return [];
     const self = own?.devices.find(({ isThis }) => isThis)?.deviceId;
     if (this.#own?.entries !== entries) this.#own = { entries, byLog: ownMessages(entries) };
-    // For an imported log, only other devices can tell what was delivered.
+    // A log that this device did not write, such as an imported one, is included only if peers have reported on it.
     const written = [...this.#own.byLog].filter(
       ([logKey]) => this.#members.newestId(deviceOf(logKey)) === self || deliveries.knows(logKey),
     );

@@ -33,8 +33,8 @@ export class EarlierEntries {
   }
 
   /**
-   * Shows a span, whose entries `read` inserts. The span is merged with the shown span if the two overlap, and replaces
-   * the shown span otherwise.
+   * Shows the messages of a time span, which `read` must load into the timeline. The span is merged with the one that
+   * is already shown if they overlap, and replaces it otherwise.
    */
   async show({ olderMs = -1, newerMs }: TimeSpan, read: () => Promise<void>): Promise<void> {
     // The span must have an end, or all later messages would stay in memory.

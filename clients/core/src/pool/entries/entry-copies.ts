@@ -43,7 +43,7 @@ export class EntryCopies {
     this.#deps.holders.update(device, lengths, (logKey, from, to) => {
       const end = Math.min(to, this.#deps.logs().reachOf(logKey));
       remainingSteps -= Math.max(0, end - from);
-      // The device has received the record that opened the history, so it may count as storing all earlier messages.
+      // The device has got the setting that reveals the hidden history, so all earlier messages need a recount.
       if (logKey === openingLog && from <= openingSeq && openingSeq < to) remainingSteps = -1;
       for (let seq = from; seq < end && remainingSteps >= 0; seq++) {
         this.#deps.update(entryId(logKey, seq), this.recount);
@@ -109,7 +109,7 @@ export class EntryCopies {
     const mayHide = rules.hasHiddenHistory || authors.hasMemberWithoutHistory;
     if (written === undefined || !(mayHide || keeping.isPrivate(written))) return all;
     const { opened } = rules;
-    // A device fetches the message bodies when it learns that the history is open.
+    // A device that has the setting which reveals the hidden history (`opened`) fetches the bodies that it lacked.
     const lacksBody = (device: string) =>
       opened && holders.has(device, ...opened)
         ? keeping.isHiddenFrom(device, written)

@@ -1,6 +1,6 @@
 // Decides which entries of a pool are in memory: the newest entries, which the view shows, and all entries that are not
-// messages. Older messages are only in the store. To load more messages, the window reads backwards in the log whose
-// next unread record is the newest.
+// messages. Older messages are only in the store. They are loaded by reading the logs backwards, always continuing with
+// the log that has the newest record not yet loaded.
 
 import { RECORDS_PER_READ, RECORDS_PER_SHORT_READ } from '../../records/limits.ts';
 import type { DeviceLog, StoredRecord } from '../../records/logs/device-log.ts';
@@ -59,8 +59,8 @@ export class EntryWindow {
   readonly #deps: EntryWindowDeps;
   readonly #older = new Map<string, OlderPart>();
   /**
-   * The newest part in `#older`, which is read next. Entries in memory that are older than this part may have gaps
-   * between them, and are not shown.
+   * The newest of the logs' unloaded parts, which is read next. Entries in memory that are older than its newest record
+   * are not shown, because messages between them may still be missing.
    */
   #next: OlderPart | undefined;
   /** The entries that have arrived since the view was last published. */
@@ -77,8 +77,8 @@ export class EntryWindow {
   get #size(): number {
     const size = Math.min(this.#deps.size, this.#deps.unshownSize());
     if (this.#shownSize === undefined) return size;
-    // The size never shrinks while the pool is shown, because entries must not vanish from the screen when the user has
-    // read them.
+    // `unshownSize` falls as unread messages are read. The size must not follow it while the pool is shown, or entries
+    // would vanish from the screen.
     this.#shownSize = Math.max(this.#shownSize, size);
     return this.#shownSize;
   }
@@ -172,7 +172,7 @@ export class EntryWindow {
 
   insert(items: readonly TimelineItem[]): void {
     this.timeline.insertAll(items);
-    // Nothing is dropped during a read, because the read sets where its log continues and would overlook the dropped messages.
+    // Nothing is dropped during a read, which would then mark the dropped messages of its log as loaded.
     if (this.#state === 'open' && !this.isReading) this.#dropOldest();
   }
 
@@ -259,7 +259,7 @@ export class EntryWindow {
   }
 }
 
-/** Returns true for an entry that stays in memory only while it is among the newest entries or its aggregations keep it there. */
+/** Returns true if entries of this kind may be dropped from memory once they are not among the newest. */
 export function isDroppable(entry: Entry): boolean {
   if (entry.kind === 'text') return entry.whisperTo === undefined;
   return entry.kind === 'retracted' || entry.kind === 'unreadable';

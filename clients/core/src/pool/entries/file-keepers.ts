@@ -1,5 +1,5 @@
-// Decides which files this device must keep, by applying the keeper order of blocks/files/keepers.ts to a snapshot of
-// this device's pools.
+// Decides which files this device must keep. For each file, all devices rank a pool's devices in the same order
+// (blocks/files/keepers.ts), and the first ones are its keepers. An offer is a message that contains the file.
 
 import type { KeptOffer, Standing } from '../../blocks/files/keepers.ts';
 import { isKeeper, mostNeeded, standingOf } from '../../blocks/files/keepers.ts';
@@ -15,7 +15,7 @@ export class FileKeepers {
     this.#openPools = [...openPools.values()].filter(({ isMember }) => isMember);
   }
 
-  /** Returns how much this device's copy is needed, for a file that is complete on this device. */
+  /** Returns how much the pools depend on this device's copy of a file. The copy must be complete. */
   standing(fileId: string): Standing {
     const standings = this.#offersOf(fileId).map(({ openPool, entryId }) => {
       const holders = holdersOf(openPool, entryId, fileId).map((device) =>
@@ -38,8 +38,8 @@ export class FileKeepers {
   /** Returns an offer for which this device should store the file, if there is such an offer. */
   offerToKeep(fileId: string): { openPool: OpenPool; entryId: string } | undefined {
     return this.#offersOf(fileId).find(({ openPool, entryId }) =>
-      // A silent device keeps its place in the keeper order, on which all devices must agree, but another device stands
-      // in for it.
+      // A device that has long been unheard of keeps its rank, because all devices must agree on the order. But it is
+      // skipped here, so that another device stores the file in its place.
       isKeeper(
         this.#kept(openPool, entryId, fileId),
         (device) =>
@@ -63,8 +63,8 @@ export class FileKeepers {
 }
 
 /**
- * Returns the other devices in use that have confirmed a copy. A device whose keys were renewed twice is left out,
- * because a restore may have removed its copy.
+ * Returns the other devices in use that have confirmed a copy. A device whose old keys were renewed a second time is
+ * left out: it was restored from a backup, which may lack the file.
  */
 function holdersOf(openPool: OpenPool, entryId: string, fileId: string): readonly string[] {
   const { members, authors, deps, deviceId } = openPool;
@@ -80,7 +80,7 @@ function candidatesIn(openPool: OpenPool): ReadonlySet<string> {
   const { members, deps, self, deviceId } = openPool;
   const nowMs = deps.session.nowMs();
   const devices = [...members.all().values()].flatMap(({ devices }) => [...devices.keys()]);
-  // This device keeps its place in the keeper order after its sign-in has expired.
+  // This device stays a candidate even after its sign-in has expired.
   const isCandidate = (device: string) =>
     device === deviceId
       ? !members.isTemporary(self.device)

@@ -107,7 +107,7 @@ export class PoolEntries {
       lengthOf: (logKey) => this.#lengthOf(logKey),
       read: (logKey, from, to) => logs().reader.showOlder(logKey, from, to),
       startMs: () => deps.keeping.startMs,
-      // A loose message, which lies after a gap in its log, stays in memory because the window could not read it again.
+      // A loose message, stored beyond a gap in its log, stays in memory, because the window reloads only up to a gap.
       isKept: (entry) =>
         this.aggregations.isKept(entry) || logs().looseAt(recordPlace(entry.id)) !== undefined,
       onDropped: (id) => this.#forget(id),
@@ -210,8 +210,8 @@ export class PoolEntries {
     const notRead = logOf(platform, 'pool').warning('An older message could not be read.');
     return new EntryAggregations({
       ...authors,
-      // Among an owner's unconfirmed relations only deletions are read, and their lines must still say who deleted the
-      // message.
+      // Unlike `authors.isByOwner`, this accepts unconfirmed records. Of those, only deletions take effect, and the
+      // placeholder of a deleted message must still name the owner who deleted it.
       isByOwner: (record) => authors.citesOwnership(record),
       self: this.#selfUser,
       person: this.#records.person,
@@ -260,7 +260,7 @@ export class PoolEntries {
     return this.addEarly(record, !wasEarly);
   }
 
-  /** Adds a record that is not stored yet. A name or a whisper in the record counts only once the record is stored. */
+  /** Adds a record that is not stored yet. Name changes and whispers take effect only once their record is stored. */
   addEarly(record: StoredRecord, isNew = true): Entry | undefined {
     this.aggregations.addRecord(record);
     const item = this.isShown(record) ? undefined : this.#publicItem(record);
@@ -345,7 +345,10 @@ export class PoolEntries {
     };
   }
 
-  /** [REC-11] Reads the former ids of moved records. The copies may already be shown when this device learns these ids. */
+  /**
+   * [REC-11] Reads a `moved` record, which lists the former ids of records that were written again in a new log. The
+   * rewritten records may already be shown when it arrives.
+   */
   #addMoved(record: StoredRecord): void {
     const body = record.header.kind === 'moved' ? secondBodyOf(record) : undefined;
     if (body?.kind !== 'moved') return;
@@ -355,10 +358,7 @@ export class PoolEntries {
     }
   }
 
-  /**
-   * This method is also called without items, because a record without an entry may have changed the aggregations of
-   * another entry.
-   */
+  /** Reports a change even if `items` is empty, because a record such as a reaction changes an existing entry. */
   #insert(items: readonly TimelineItem[]): void {
     this.window.insert(items);
     this.#fileEntries.insertAll(items.filter(isOffer));
@@ -373,8 +373,8 @@ export class PoolEntries {
   }
 
   /**
-   * Deletes the file of a record whose body is being deleted, once `ready` reports that all other offers of the file
-   * are known.
+   * Deletes the file of a message that is being deleted, unless another message has the same file. `ready` must resolve
+   * once all messages with that file are loaded.
    */
   async deleteFileOf(
     record: StoredRecord,
@@ -404,15 +404,15 @@ export class PoolEntries {
     this.settingLines.update();
   }
 
-  /** Removes expired messages at once, because deleting a long history takes minutes. */
+  /** Removes expired messages from the timeline at once, because deleting them from the store can take minutes. */
   removeBefore(timeMs: number): readonly string[] {
     this.settingLines.update();
     const newer = this.#timeline.countSince(timeMs);
     const old = this.#timeline.items(0, this.#timeline.length - newer).map(({ entry }) => entry);
     const expired = old.filter((entry) => isTextOrFile(entry) || entry.kind === 'retracted');
     if (expired.length === 0) return [];
-    // Aggregations are refreshed first, because a new rule makes them outdated, and an entry that is removed with
-    // outdated aggregations is read again.
+    // A change of the pool's settings outdates the aggregations (edits, reactions and so on). They are refreshed first,
+    // because an entry that is removed while they are outdated would be loaded again.
     this.aggregations.refresh();
     const ids = expired.map(({ id }) => id);
     this.#remove(ids);
@@ -420,8 +420,8 @@ export class PoolEntries {
   }
 
   /**
-   * [CON-4] Removes the placeholders of deleted messages that are hidden from this device. Other hidden entries are
-   * removed with their bodies, but these placeholders have no body.
+   * [CON-4] Removes the placeholders of deleted messages from the history that is hidden from this device. Other hidden
+   * messages disappear when their bodies are deleted, but a placeholder has no body to delete.
    */
   removeWithheldLines(): void {
     const { keeping, self } = this.#deps;

@@ -26,7 +26,7 @@ export interface FileOfEntry {
   readonly written?: Written;
 }
 
-/** Stands in for the entry of a file that a feature offers without showing the file. The id names a record of a second log. */
+/** Stands in for the entry of a file that a feature shares outside the timeline. `id` names a second-log record. */
 export interface UnshownEntry
   extends Pick<FileEntry, 'id' | 'deviceId' | 'timeMs' | 'mine' | 'author'> {
   /**
@@ -87,8 +87,8 @@ export class PoolFiles {
     this.#byEntry.set(entryId, file);
     if (whispered !== undefined) this.#whispered.set(entryId, whispered);
     if (offer.written !== undefined) this.#written.set(entryId, offer.written);
-    // The transfer state is shown again after the offer is added, because the swarm's events do not reach a pool that
-    // is still being opened.
+    // `#offer` updates the transfer state itself, because a pool that is still opening gets no events from the swarm,
+    // which transfers the files.
     void this.#offer(entryId, file, isAutomatic ? offer.timeMs : undefined);
     return this.#transfer(file, whispered);
   }
@@ -170,8 +170,8 @@ export class PoolFiles {
   }
 
   /**
-   * [FILE-5] Returns true if the file is complete on this device and is served to this entry's audience. The audience
-   * is checked because anybody can offer any root hash.
+   * [FILE-5] Returns true if the file is complete here, and this device serves it to the devices that see this entry.
+   * Being complete is not enough: anybody could post the root hash of a file that this device has from another pool.
    */
   hasCome(entryId: string): boolean {
     const file = this.#deps.swarm.file(this.#byEntry.get(entryId)?.id ?? '');
@@ -180,7 +180,7 @@ export class PoolFiles {
     );
   }
 
-  /** Returns true if this device would download the entry's file even without an offer of that file to another audience. */
+  /** Returns true if this entry alone makes this device download its file, automatically or on request. */
   wouldFetch(entryId: string): boolean {
     const file = this.#byEntry.get(entryId);
     return file !== undefined && (this.isRequested(entryId) || this.#downloadsAutomatically(file));
@@ -243,7 +243,8 @@ export class PoolFiles {
   async withdraw(id: string, whispered: Whispered | undefined): Promise<void> {
     const { swarm, pool } = this.#deps;
     const offering = swarm.runningOffer(id);
-    // The running offer is not awaited, because it may be waiting for the log that this deletion is changing.
+    // If the file is being sent again right now, the deletion is retried afterwards. Awaiting the send could deadlock,
+    // because it may be waiting for the log that this deletion is changing.
     if (offering) return void offering.then(() => this.withdraw(id, whispered)).catch(() => {});
     const used = new Set([...this.entriesOf(id)].flatMap((entryId) => this.#audiencesOf(entryId)));
     const unused = this.audiences(whispered).filter((audience) => !used.has(audience));
@@ -302,8 +303,8 @@ export class PoolFiles {
     const isAutomatic = this.#downloadsAutomatically(file);
     const offer = { key: offerKey(pool, whispered?.to), size, isAutomatic };
     const isRecipient = (device: string) => this.#deps.userOf(device) === whispered?.to;
-    // The card of a whisper that this user sent names only its two users, because it must not say that the file went to
-    // somebody else.
+    // A file that this user whispered shows only the names of sender and recipient. Others may have the same content
+    // from elsewhere, but it must not look as if the whisper went to them.
     const nameOf = (user: string) =>
       whispered?.to === self || [whispered?.to, self].includes(user)
         ? this.#deps.nameOf(user)

@@ -1,5 +1,5 @@
-// Gives a pool access to whispers, which only one other member can read. The pool shows and counts whispers; a feature
-// encrypts them.
+// Defines the interface through which a pool shows and counts whispers (private messages). The `whispers` feature
+// implements it, and does the encryption.
 
 import type { Bytes, Ref } from '@rockpool/protocol';
 import type { WhisperContent } from '@rockpool/protocol/conversation';
@@ -8,7 +8,7 @@ import type { RecordBatch } from '../../records/logs/record-batch.ts';
 import type { Id } from '../../view/entries.ts';
 
 export interface PrivateMessages {
-  /** Resolves once the private messages among the records so far have become entries. */
+  /** Resolves once the whispers among the records read so far have been decrypted and turned into entries. */
   readonly opened: Promise<void>;
   /** Resolves with the id of the new entry, or with undefined if no device of the recipient is known. */
   write(
@@ -24,7 +24,7 @@ export interface PrivateMessages {
   copiesOf(position: Position, to: string): number;
   /** Returns the length of a log up to the newest record that a whisper needs. */
   endOf(logKey: string): number;
-  /** Called when another device has reported more records of a second log. */
+  /** Called when another device reports that it stores more of a second log, where whispers and their keys are. */
   onStored(): void;
   /** Called when an entry of any kind has been dropped from memory. */
   onRemoved(entryId: Id): void;

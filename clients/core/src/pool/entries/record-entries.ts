@@ -1,5 +1,5 @@
-// Builds the entry that shows a record as it was written, without what later records say about it. The functions have
-// no side effects.
+// Builds the entry that shows a record as it was written, before edits, reactions and other relations are applied. The
+// functions have no side effects.
 
 import { decodeRecordBody, type FileBody, FLAG_SHOWN, toHex } from '@rockpool/protocol';
 import type { WhisperContent } from '@rockpool/protocol/conversation';
@@ -21,7 +21,7 @@ export interface RecordEntriesDeps {
   isRetracted(record: StoredRecord): boolean;
 }
 
-/** An entry without aggregations. A file's entry still lacks the state of its transfer. */
+/** An entry without its edits, reactions and other relations. A file's entry also lacks its transfer state. */
 export type BareEntry =
   | { readonly entry: Exclude<Entry, FileEntry>; readonly file?: undefined }
   | { readonly entry: Omit<FileEntry, 'transfer'>; readonly file: FileBody };

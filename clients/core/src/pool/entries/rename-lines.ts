@@ -1,5 +1,5 @@
-// Maintains the timeline lines that say who has changed their name. [CON-13] A silenced member gets no such line,
-// because a name can be any text.
+// Maintains the timeline lines that say who has changed their name. [CON-13] A member whom the owners have silenced
+// gets no such line, because they could otherwise post any text as a name.
 
 import { markStored, type TimelineItem, type TimelineKey } from '../../records/timeline.ts';
 import type { PersonView } from '../../view/entries.ts';

@@ -1,5 +1,5 @@
-// [CON-15] Maintains the timeline lines that say who has changed a rule, the pool's name or a folder. The lines are
-// rebuilt from the changes that count.
+// [CON-15] Maintains the timeline lines that say who has changed a pool setting, the pool's name or a shared folder.
+// Each update rebuilds the lines from the currently valid changes.
 
 import { entryId } from '../../records/logs/entry-id.ts';
 import { markStored, type TimelineItem } from '../../records/timeline.ts';
@@ -51,7 +51,7 @@ export class SettingLines {
       this.#ofFolders.filter(({ author, key }) => !wasSilenced(author, key)),
     ].flat();
     const { startMs } = keeping;
-    // Settings that the founder makes before the first invite get no line, because they are not a change for anybody.
+    // Settings that the founder makes before the first invite get no line, because nobody else saw the earlier value.
     const told = changes.filter(({ poolSeq, key }) => poolSeq > 0 && key.ms >= startMs);
     const ids = new Set(told.map(({ position }) => entryId(...position)));
     const gone = [...this.#ids].filter((id) => !ids.has(id));
@@ -61,8 +61,7 @@ export class SettingLines {
       const id = entryId(...position);
       const shown = window.timeline.find(id);
       if (shown?.kind === 'setting' && shown.value === setting.value) return false;
-      // A line whose value differs is replaced, because the full name of a `pool` record may arrive after the shortened
-      // name.
+      // A line's value can change: a long pool name is first shown shortened, and the full name arrives separately.
       window.timeline.remove(id);
       return true;
     });

@@ -1,5 +1,6 @@
-// Reads a pool's records from the store: the newest records before the pool is shown, and the other needed records
-// afterwards.
+// Reads a pool's records from the store: the newest ones before the pool is shown, and the other needed ones
+// afterwards. A file offer (a message with a file) is settled if it is old and needs no more transfers. Settled offers
+// are skipped at startup.
 
 import { SerialQueue } from '@rockpool/async/serial-queue';
 import type { Bytes } from '@rockpool/protocol';
@@ -18,7 +19,7 @@ export interface StoredHistoryDeps {
   startMs(): number;
   /** Returns true if the messages of some period are hidden from this device. That period may lie after `startMs`. */
   isWithholding(): boolean;
-  /** Returns true if the settled file offers, which a start normally skips, must be read at once. */
+  /** Returns true if the settled file offers must be read at startup too. */
   needsAllFiles(): boolean;
   /** Called when reading from the store has failed. */
   onFailed(cause: unknown): void;
@@ -28,13 +29,13 @@ export interface StoredHistoryDeps {
 
 export class StoredHistory {
   readonly #reads = new SerialQueue();
-  /** [FILE-26] True if the store has settled file offers, which a start skips and only `readSettled` reads. */
+  /** [FILE-26] True if the store contains settled file offers, which `readSettled` loads. */
   hasSettled = false;
   #readingSettled: Promise<void> | undefined;
   #settled: 'unread' | 'reading' | 'read' = 'unread';
   readonly #deps: StoredHistoryDeps;
   #isReading = false;
-  /** The most recent start time of the window, which is undefined until the window is open. */
+  /** The last value of `deps.startMs()`, or undefined until `load` has finished. */
   #startMs: number | undefined;
   #wasWithholding = false;
 
@@ -42,7 +43,7 @@ export class StoredHistory {
     this.#deps = deps;
   }
 
-  /** Resolves once all file offers are known, except the settled offers that a start skips. */
+  /** Resolves once all file offers are loaded, except the settled ones. */
   get read(): Promise<void> {
     return this.#reads.settled();
   }
@@ -114,8 +115,8 @@ export class StoredHistory {
   }
 
   /**
-   * Reads the logs again if this device has become entitled to earlier messages. The read finds the missing bodies to
-   * ask for.
+   * Reads the logs again if this device may see earlier messages than before. Reading them reveals which message bodies
+   * are missing and must be requested.
    */
   onStartChanged(): void {
     const { scope, logs, window, startMs, isWithholding, onEnd, onFailed } = this.#deps;
@@ -139,8 +140,8 @@ export class StoredHistory {
     const { scope, swarm } = this.#deps;
     try {
       for await (const _ of pages) if (scope.isClosed) break;
-      // [FILE-27] The read waits for the files' rows, because until those rows are read the files look as if they were
-      // not on this device.
+      // [FILE-27] The stored state of files is loaded lazily. Until it is loaded, the files look as if they were not on
+      // this device, so the read waits for it.
       if (swarm.stored.hasUnread) await swarm.offersProcessed();
     } catch (cause) {
       if (!scope.isClosed) this.#deps.onFailed(cause);

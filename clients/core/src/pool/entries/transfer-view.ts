@@ -1,4 +1,4 @@
-// Builds the transfer state that a file's entry shows, from what the swarm knows about the file.
+// Builds the transfer state that a file's entry shows, from the data of the swarm, which downloads and serves files.
 
 import { BLOCK_BYTES } from '@rockpool/protocol';
 import type { TransferFacts } from '../../blocks/files/file-state.ts';
@@ -24,7 +24,7 @@ const NO_TRANSFER: TransferFacts = {
 };
 
 export interface TransferPeople {
-  /** Returns a user's name, or undefined for somebody with whom the same content was exchanged outside this conversation. */
+  /** Returns a user's name, or undefined if the user is outside this conversation and merely has the same file. */
   nameOf(userId: string): string | undefined;
   /** Returns the newest id (hex) of a device, if the device is still in use in this pool. */
   deviceInUse(device: string): string | undefined;

@@ -21,8 +21,8 @@ interface StoredAnnouncement {
   readonly frame: LiveAnnouncement;
   readonly heardMs: number;
   /**
-   * Cancels the expiry timer, and is set only until the announcement expires. The frame is kept afterwards, so that a
-   * copy of the frame does not count as new.
+   * Cancels the expiry timer. It is undefined once the announcement has expired. The frame stays stored after that, so
+   * that a late duplicate is not taken for a new announcement.
    */
   cancelEnd?: (() => void) | undefined;
 }
@@ -91,15 +91,15 @@ export class Announcements {
   onPeer(peer: LivePeer): void {
     const { clock, self, isReachable } = this.#deps;
     for (const [device, topics] of this.#stored) {
-      // The receiver restarts the lifetime, so forwarding would keep an offline device's announcement alive.
+      // An offline device's announcement is not forwarded, because each receiver would give it a full lifetime again.
       const isThere = device === self || isReachable(device);
       for (const { frame, heardMs } of topics.values()) {
         const hasEnded = clock.nowMs() - heardMs >= frame.life;
         if (!hasEnded && (isThere || frame.body.length === 0)) peer.send(frame);
       }
     }
-    // Lasting announcements are sent again, because they may have expired everywhere while this device slept or was cut
-    // off.
+    // Long-lived announcements are repeated rarely. They are sent again here, because they may have expired everywhere
+    // while this device slept or was cut off.
     for (const [topic, own] of this.#own) {
       if (own.isLasting && own.body.length > 0)
         this.#beginAgain(topic, own, ANNOUNCEMENT_REPEAT_MS);
@@ -156,7 +156,7 @@ export class Announcements {
     own.sentMs = clock.nowMs();
     const pauseMs = nextPauseMs(own);
     own.sends += 1;
-    // The lifetime is long enough that one repetition may be lost.
+    // The lifetime covers two repetitions, so the announcement does not expire if one of them is lost.
     const life = pauseMs + 1.5 * nextPauseMs(own);
     if (body.length > 0) this.#sendAfter(topic, own, pauseMs);
     const time = Math.max(this.#lastTime + 1, Math.floor(this.#deps.serverMs()));

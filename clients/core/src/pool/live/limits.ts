@@ -2,7 +2,7 @@
 
 /** A device repeats its announcement after this time. */
 export const ANNOUNCEMENT_REPEAT_MS = 10_000;
-/** For a lasting announcement, the pause doubles up to this time, so that an idle pool does not wake all its devices. */
+/** A long-lived announcement's repeat interval doubles up to this time, so that an idle pool rarely wakes devices. */
 export const ANNOUNCEMENT_REPEAT_MAX_MS = 120_000;
 /** Changes within this time are announced together. */
 export const ANNOUNCEMENT_PAUSE_MS = 500;

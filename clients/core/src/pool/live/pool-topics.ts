@@ -1,4 +1,4 @@
-// Gives the topics of a pool what they need to know of its members, rules and connections.
+// Connects a pool's live topics (real-time features such as broadcasts) to its members, settings and connections.
 
 import type { Ref } from '@rockpool/protocol';
 import { toHex } from '@rockpool/protocol';

@@ -1,5 +1,5 @@
-// Defines the interfaces of topics, such as broadcasts, into which a pool's live activity is divided. Device ids are in
-// hex.
+// Defines the interfaces of topics. A topic is a real-time feature of a pool, such as broadcasts, whose frames and
+// announcements are not stored. Device ids are in hex.
 
 import type { Bytes } from '@rockpool/protocol';
 import type { Log } from '../../base/log.ts';
@@ -30,9 +30,9 @@ export interface LiveDeps {
   /** Returns true if the servers report the device as online, or if this device or a neighbour is connected to it. */
   isReachable(device: string): boolean;
   isOwner(device: string): boolean;
-  /** Returns true if the pool's rules let the device's user write. */
+  /** Returns true if the pool's settings let the device's user post. */
   mayWrite(device: string): boolean;
-  /** Returns the error code to use if the rules do not let this user write. */
+  /** Returns the error code to use if the pool's settings do not let this user post. */
   whyUnwritable(): 'POOL_SILENCED' | 'POOL_OWNERS_WRITE';
   /** Returns true if this user has blocked the device's user. */
   isBlocked(device: string): boolean;

@@ -28,8 +28,8 @@ export interface OpenedChat {
 }
 
 /**
- * Returns undefined if the pool did not begin as a private chat. `people` are the first two users (hex ids) who have
- * been in the pool, the founder first. Anybody who joins in place of `partner` counts as a third person.
+ * Returns undefined if the pool did not begin as a private chat. `people` are its first two users (hex ids), the
+ * founder first. `partner` is the user for whom the chat was created; anybody else who joins counts as a third person.
  */
 export function chatIn(
   chainEntries: readonly StoredChainEntry[],

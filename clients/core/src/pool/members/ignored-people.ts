@@ -29,8 +29,8 @@ export class IgnoredPeople {
   }
 
   /**
-   * Returns the ignored people for the view, without strangers who were blocked in another pool. The same object is
-   * returned until somebody is added, removed or renamed.
+   * Returns the muted and blocked people for the view, except those who were blocked elsewhere and have never been in
+   * this pool. The same object is returned until somebody is added, removed or renamed.
    */
   view(people: People, members: Members): PoolView['ignored'] {
     const wasHere = ([id]: readonly [string, Ignored]) =>

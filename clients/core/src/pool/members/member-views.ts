@@ -35,7 +35,7 @@ export class MemberViews {
   readonly #views = new Map<string, MemberView>();
   /** The members (hex ids) whose views must be built again. */
   readonly #changed = new Set<string>();
-  /** The members (hex ids) who are left out of the list, because another device has passed on their removal. */
+  /** The members (hex ids) left out of the list, because a peer has shown their removal before a node confirmed it. */
   readonly #suspended = new Set<string>();
   #list: readonly MemberView[] = [];
   #wasOnline = false;

@@ -53,13 +53,13 @@ export class Members {
   readonly #unreadChains = new Set<string>();
   readonly #forked = new Set<string>();
   readonly #newer = new Set<string>();
-  /** Caches the invites with remaining uses for the current state, because a pool may have a used invite for each member. */
+  /** Caches the invites that have uses left, because the full list is long: it may have a used invite per member. */
   #unused: PoolState['invites'] | undefined;
   #invites: readonly OpenInviteView[] = [];
   #inviteeId = '';
   /**
-   * A member list that contains only the invitee, so that the invitee's devices are judged like a member's without
-   * getting any rights in this pool.
+   * A separate `Members` that contains only the invitee: the partner of a private chat who has not joined yet. It
+   * checks their devices like a member's, without giving them any rights in this pool.
    */
   #inviteeAsMember: Members | undefined;
 
@@ -108,8 +108,8 @@ export class Members {
   }
 
   /**
-   * [CHAT-10] Returns the one person for whom the pool is meant, while that person is not a member. The invitee counts
-   * only once their chain is stored on this device.
+   * [CHAT-10] Returns the partner of a private chat while they are not a member. Returns undefined until their account
+   * chain is stored on this device.
    */
   get invitee(): Member | undefined {
     return this.#members.has(this.#inviteeId)
@@ -137,7 +137,7 @@ export class Members {
       );
   }
 
-  /** Returns the invitee's devices (hex ids) that are in use or for which mail waits. */
+  /** Returns the invitee's devices (hex ids) that are in use or, if there are none, those that were in use last. */
   inviteeDevices(nowMs: number): readonly string[] {
     const [invitee, list] = [this.invitee, this.#inviteeAsMember];
     if (invitee === undefined || list === undefined) return [];
@@ -159,7 +159,7 @@ export class Members {
     return this.#members.has(idOf(user));
   }
 
-  /** Returns true if another device has shown that this membership has ended, and no node has confirmed that yet. */
+  /** Returns true if a peer has shown proof that this member was removed, and no node has confirmed that yet. */
   isSuspended({ entry }: Member): boolean {
     return this.#isSuspended(entry.user, '');
   }
@@ -222,36 +222,36 @@ export class Members {
   }
 
   /**
-   * Returns the newest id (hex) of a device, across key renewals. Returns undefined if the device is no longer in use,
-   * or is a borrowed device that will soon forget everything.
+   * Returns the newest id (hex) of a device, across key renewals. Returns undefined if the device has expired or was
+   * removed, or is signed in only temporarily and will soon erase its data.
    */
   deviceInUse(id: string, nowMs: number): string | undefined {
     const newest = this.newestId(id);
     const found = this.#devices.get(newest);
     if (found?.entry.capability !== 'full') return undefined;
-    // The time of the newest chain entry is a lower bound for the current time. Otherwise, with a clock that is behind,
-    // a device that has signed in again would also count under its expired keys.
+    // The current time is taken to be at least that of the newest chain entry. If the clock is behind, a device that
+    // has signed in again would otherwise count twice, under its new and its expired keys.
     const entryMs = this.#chains.user(found.user)?.entries.at(-1)?.time ?? 0;
     return this.activeDevice(newest, Math.max(nowMs, entryMs)) === undefined ? undefined : newest;
   }
 
-  /** Returns the log time of the chain entry that added a device id (hex). */
+  /** Returns the time of the chain entry that added a device id (hex). */
   addedMs(id: string): number {
     const found = this.#devices.get(id);
     return (found && this.#chains.user(found.user)?.entries[found.entry.addedSeq]?.time) ?? 0;
   }
 
   /**
-   * Returns true if `deviceInUse` returns this very id. The active check comes first, because after some years nearly
-   * all ids have expired, and expired ids need no chain lookup.
+   * Returns true if this is the newest id of a device in use. `activeDevice` is called first because it is cheaper, and
+   * after some years nearly all ids have expired.
    */
   isInUse(id: string, nowMs: number): boolean {
     return this.activeDevice(id, nowMs) !== undefined && this.deviceInUse(id, nowMs) === id;
   }
 
   /**
-   * [PER-11] If no device of this member is in use, returns the expired devices (hex ids) that were in use last. Mail
-   * waits for those devices.
+   * [PER-11] If no device of this member is in use, returns the expired devices (hex ids) that were in use last.
+   * Messages are still uploaded for them, because they may sign in again.
    */
   awaitedDevices({ devices }: Pick<Member, 'devices'>, nowMs: number): readonly string[] {
     const ids = [...devices.keys()];
@@ -271,27 +271,24 @@ export class Members {
   }
 
   /**
-   * Returns true if new records of this device (hex id) count. A device that signed itself out still qualifies, because
-   * some of its records may still be on their way.
+   * Returns true if new records of this device (hex id) are accepted. That includes a device that signed itself out,
+   * because some of its records may still be on their way.
    */
   mayWrite(id: string): boolean {
     const found = this.#devices.get(id);
     return found !== undefined && this.has(found.user) && found.revocation?.isShutOut !== true;
   }
 
-  /**
-   * Returns true if the device (hex id) is unknown or removed, even if only another device, and no node, has shown the
-   * removal.
-   */
+  /** Returns true if the device (hex id) is unknown or removed, even if only a peer has reported the removal so far. */
   isRemoved(id: string): boolean {
     const found = this.#devices.get(id);
     return found === undefined || !this.mayWrite(id) || this.#isSuspended(found.user, id);
   }
 
   /**
-   * Returns true if `timeMs` is no later than the time at which the device (hex id) was revoked. People who were away
-   * still get such messages from other members. Until the pool's chain ends the device's logs, a thief who sets the
-   * clock back could add more such messages.
+   * Returns true if the device (hex id) was revoked at or after `timeMs`. Its messages from before that are accepted,
+   * so that members who were offline still get them. Until the pool's chain ends the device's logs, a thief could add
+   * backdated messages.
    */
   wroteInTime(id: string, timeMs: number): boolean {
     const found = this.#devices.get(id);
@@ -360,7 +357,7 @@ export class Members {
     const devices = new Map<string, PoolDevice>();
     const revocations = chain && deviceRevocations(chain).ended;
     for (const entry of chain === undefined ? [] : newestState(chain).devices) {
-      // [OWN-1] A borrowed computer takes no part in the person's own pool.
+      // [OWN-1] A device with a temporary sign-in, such as a borrowed computer, is not in the person's own pool.
       if (entry.capability !== 'full' && equalRefs(user, this.#state.ref)) continue;
       const { sign, ecdh, kind } = entry.keys;
       const key = toHex(entry.id);

@@ -43,12 +43,12 @@ export class People {
     return view;
   }
 
-  /** Returns the name that the person has in other pools too. */
+  /** Returns the person's profile name and colour, ignoring any alias that they have in this pool. */
   usual(userId: string): NameTag {
     return this.tag(userId) ?? friendlyName(fromHex(userId) ?? new Uint8Array(0));
   }
 
-  /** Returns the namesakes of the old and the new name, whose distinct names may have changed. */
+  /** Handles a rename. Returns the people whose names have become ambiguous or unique, which changes `distinctName`. */
   onRenamed(userId: string): readonly string[] {
     this.#views.delete(userId);
     const before = this.#usersWithSameName(userId);
@@ -63,7 +63,7 @@ export class People {
     return this.#outdate([...before, ...this.#usersWithSameName(userId)]);
   }
 
-  /** Must be called when a user has joined or left. Returns the people who have gained or lost a distinct name as a result. */
+  /** Must be called when a user has joined or left. Returns the people whose names have become ambiguous or unique. */
   onMemberChanged(userId: string): readonly string[] {
     return this.#outdate([...this.#usersWithSameName(userId)]);
   }
@@ -74,8 +74,8 @@ export class People {
   }
 
   /**
-   * Former members do not count, because otherwise anybody who returns with a new account would be their own namesake
-   * for ever.
+   * Returns true if another current member has the same name. Former members do not count, or somebody who returns with
+   * a new account would clash with their own old name for ever.
    */
   #hasNamesake(userId: string): boolean {
     for (const other of this.#usersWithSameName(userId))

@@ -29,7 +29,7 @@ export class PoolNames {
   readonly #renames = new Renames();
   /** The records that set a name, by record id in hex. */
   readonly #records = new Map<string, StoredRecord>();
-  /** The full names, by the id of the record that has the shortened name. */
+  /** A long name takes two records: one has it shortened, the other in full. The keys are the ids of the first kind. */
   readonly #fullNames = new Map<string, { readonly device: Bytes; readonly name: string }>();
   #pool: ShownChange | undefined;
 

@@ -1,5 +1,6 @@
 // [REC-17] Tracks which version the devices of a pool run, and whether they join chats automatically. Each device
-// states both in a record, so they are known while the device is offline.
+// states both in a `program` record, so they are known while it is offline. A device whose store was restored from an
+// older copy also uses that record to withdraw its earlier reports of what it stores.
 
 import { type Bytes, equalBytes, toHex, VERSION } from '@rockpool/protocol';
 import type { Platform } from '../../base/ports.ts';
@@ -29,11 +30,11 @@ export interface ProgramsDeps {
   /** Returns the device's id, followed by the id that it had before its last key renewal. */
   idsOf(device: string): readonly string[];
   changed(device: string): void;
-  /** [CLI-47] Called when the file copies that the device confirmed before this time no longer count. */
+  /** [CLI-47] Called when the device has withdrawn its reports, made before this time, that it stores files. */
   onWithdrawn(device: string, beforeMs: number): void;
   /**
-   * [CLI-47] Called when the device's reports of stored records no longer count. Those reports have no time, so this is
-   * called only when the withdrawal first arrives.
+   * [CLI-47] Called when the device has withdrawn its reports of which records it stores. Those reports carry no time,
+   * so this is called only when the withdrawal first arrives; a later call would discard newer reports too.
    */
   onNewWithdrawal(device: string): void;
 }
@@ -66,15 +67,15 @@ export class Programs {
     return ms < (this.#withdrawn.of(device) ?? 0);
   }
 
-  /** Returns true if the device's newest record names this program. */
+  /** Returns true if the device's newest `program` record has this version and these abilities. */
   isNamedAs(device: string, program: Program): boolean {
     const { version, abilities = [] } = this.#named.of(device) ?? {};
     return version === program.version && abilities.join() === program.abilities.join();
   }
 
   /**
-   * Returns an empty object for a device that has named no program. A device with renewed keys is shown with the
-   * program of its former keys until it writes a new record.
+   * Returns an empty object for a device without a `program` record. After a key renewal, the record of the device's
+   * former id is used until it writes a new one.
    */
   view(device: string): Pick<DeviceView, 'version' | 'lacks'> {
     const [program] = this.#deps.idsOf(device).flatMap((id) => this.#named.of(id) ?? []);

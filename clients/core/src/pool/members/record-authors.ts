@@ -30,14 +30,17 @@ export class RecordAuthors {
   readonly #chains: Pick<Chains, 'pool' | 'user'>;
   readonly #pool: Ref;
   readonly #members: Members;
-  /** These caches are keyed by the chain's state object, because another branch of the chain would not share that object. */
+  /**
+   * These two maps cache `wasInvitedWithoutHistory` and `hasMemberWithoutHistory`. The key is the chain's state object,
+   * not its seq, because a forked chain has different states at the same seq.
+   */
   readonly #hidingJoins = new WeakMap<object, boolean>();
   readonly #hidingStates = new WeakMap<object, boolean>();
   /** Caches a person's absences, keyed by the chain's state after their last join. */
   readonly #absences = new WeakMap<object, readonly Absence[]>();
   #lastChat: { readonly state: object; readonly chat: ReturnType<typeof chatIn> } | undefined;
   #partner: string | undefined;
-  /** [REC-15] */
+  /** [REC-15] Returns true if the record lies beyond the point at which its log was ended, and has no ruling yet. */
   readonly isUnconfirmed: (position: Position) => boolean;
 
   constructor(
@@ -61,13 +64,13 @@ export class RecordAuthors {
   readonly authorOf = ({ logKey }: StoredRecord): string | undefined =>
     this.userOf(deviceOf(logKey));
 
-  /** Returns true if the record carries an owner's rights. */
+  /** Returns true if the record was written by an owner and is not unconfirmed. */
   readonly isByOwner = (record: StoredRecord): boolean =>
     this.citesOwnership(record) && !this.isUnconfirmed(positionOf(record));
 
   /**
-   * Returns true if the record's author was an owner at the chain entry that the record cites. Only records of second
-   * logs cite the newest chain entry.
+   * Returns true if the record's author was an owner at the chain entry that the record cites. This is exact only for
+   * second logs: a first log cites the newest join, and so misses later changes of roles.
    */
   citesOwnership({ logKey, header }: Pick<StoredRecord, 'logKey' | 'header'>): boolean {
     const user = this.#members.device(deviceOf(logKey))?.user;
@@ -89,8 +92,8 @@ export class RecordAuthors {
   /** Returns true if a device (hex id) may have newer keys. */
   isReplaced(device: string): boolean {
     const former = this.#members.formerOf(device);
-    // A device that was restored from a backup of its data renews its former keys a second time, which also replaces
-    // the id from the first renewal.
+    // If a device renews its keys from A to B, and is then restored from a backup that still has A, it renews A again,
+    // to C. B is then out of date too, although the chain has no renewal of B.
     const hasTwin = former !== undefined && this.#members.isRenewedTwice(former);
     return this.#members.renewedAs(device) !== undefined || hasTwin;
   }
@@ -107,7 +110,7 @@ export class RecordAuthors {
     return members.some((member) => member.role === 'owner' && toHex(member.user[1]) === user);
   }
 
-  /** Returns true if the chain continues this state, and no later chain entry has changed who the owners are. */
+  /** Returns true if this state is on the chain's current branch, and no later chain entry has changed the owners. */
   hasSameOwnersSince(state: PoolState): boolean {
     const ownersIn = ({ members }: PoolState) =>
       members.flatMap(({ role, user }) => (role === 'owner' ? toHex(user[1]) : [])).join();

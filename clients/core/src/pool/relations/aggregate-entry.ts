@@ -1,4 +1,5 @@
-// Adds to an entry what later records and the pool's rules say about its message. The functions are pure.
+// Computes an entry's aggregations: the fields that result from its relations (edits, replies, reactions and so on) and
+// from the pool's settings. The functions are pure.
 
 import { toHex } from '@rockpool/protocol';
 import type { Preview } from '@rockpool/protocol/conversation';
@@ -48,7 +49,7 @@ export interface MessageWithRelations {
   readonly lastEdit: Relation<string> | undefined;
   /** The aggregations that the message has so far, including those from earlier aggregators. */
   readonly aggregations: Aggregations;
-  /** Returns true if the rules let the relation's author write at the relation's time. */
+  /** Returns true if the pool's settings let the relation's author post at the time of the relation. */
   mayWrite(relation: Relation): boolean;
 }
 
@@ -91,14 +92,14 @@ export interface AggregationContext {
   /** This user's id, in hex. */
   readonly self: string;
   relationsAbout(id: string): readonly Relation[];
-  /** Returns a quote of the message with this record id (hex), which the entry `entryId` answers. */
+  /** Returns a quote of the message with the record id `id` (hex). `entryId` is the entry that replies to it. */
   quote(id: string, entryId: string): Quote;
-  /** Returns true if the rules let this user (hex id) write at that time. */
+  /** Returns true if the pool's settings let this user (hex id) post at the time of `key`. */
   mayWrite(user: string, key: TimelineKey): boolean;
   person(user: string): PersonView;
   /** Returns the number of other devices that are not known to store this record. */
   unreached(position: Position): number;
-  /** [REC-15] */
+  /** [REC-15] Returns true if the record lies beyond the point at which its log was ended, and has no ruling yet. */
   isUnconfirmed(position: Position): boolean;
 }
 
@@ -145,8 +146,8 @@ export function isTextOrFile(entry: Entry | undefined): entry is Message {
 }
 
 /**
- * [CON-1] Under a former id, only the author's own relations and retractions count, so that a member who claims a
- * former id does not get what others said about that message.
+ * [CON-1] A moved record names its former id, which cannot be verified. Of the relations to that id, only retractions
+ * and the author's own are used, so that nobody can take over the reactions to another message by claiming its id.
  */
 function relationsOf(
   { id, formerId }: Origin,
@@ -168,7 +169,7 @@ function newestEdit(relations: readonly Relation[], author: string): Relation | 
   return relations.findLast(({ kind, user }) => kind === 'edit' && user === author);
 }
 
-/** [CON-1] */
+/** [CON-1] Applies the author's own edits, reply and mentions to a message, and then runs the features' aggregators. */
 function messageAggregations(entry: Message, origin: Origin, context: AggregationContext) {
   const { id, author, whisperTo, timeMs } = entry;
   const { key, text } = origin;
@@ -219,7 +220,7 @@ function retractionAggregations(
   };
 }
 
-/** Returns an empty quote for an entry that cannot be answered. */
+/** Returns the quote that a reply shows of this entry. It is empty for an entry that cannot be replied to. */
 export function quoteOf(entry: Entry): Quote {
   const { id: entryId, author, kind } = entry;
   if (kind === 'retracted') return { entryId, author, kind };

@@ -1,6 +1,6 @@
-// Keeps the aggregations of the entries in memory up to date. Relations are newer than their messages, and history is
-// read from the newest record backwards, so the relations of every shown entry have been read. An older message is
-// fetched only if a reply quotes it, or if an aggregator keeps it, as with a pinned message.
+// Keeps the aggregations (edits, quotes, reactions and so on) of the entries in memory up to date. Relations are newer
+// than their messages, and history is read backwards, so the relations of every shown entry are already loaded. An
+// older message is loaded only if a reply quotes it, or if a feature needs it in memory, as with a pinned message.
 
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import type { Position, StoredRecord } from '../../records/logs/device-log.ts';
@@ -36,7 +36,7 @@ export interface EntryAggregationsDeps
   update(entryId: string, change: (entry: Entry) => Entry): void;
   /** Reads the message with this record id (hex) and its edits from the store, and adds them. Never rejects. */
   fetch(id: string): Promise<Entry | undefined>;
-  /** Returns the entry with the current number of its copies. */
+  /** Returns the entry with an updated count of the other devices that store it. */
   recount<E extends Entry>(entry: E): E;
   changed(): void;
 }
@@ -56,7 +56,7 @@ export class EntryAggregations {
   readonly #origins = new Map<string, Origin>();
   /** Maps record ids (hex) to entry ids. */
   readonly #entryIds = new Map<string, string>();
-  /** Maps the id that a record had before it was moved to the record's entry id. Any member can claim such a former id. */
+  /** Maps a moved record's former id to its entry id. Former ids are unverified, so any member could claim any id. */
   readonly #copies = new Map<string, string>();
   /** The map's keys are record ids in hex. */
   readonly #answered = new Map<string, Answered>();
@@ -97,7 +97,7 @@ export class EntryAggregations {
     if (added === undefined) return;
     const [id, relation, kind] = added;
     const isShown = this.#onRelation(id);
-    // A message that came without its body has no entry yet.
+    // A deleted or quoted message without an entry, such as one that arrived without its body, is read from the store.
     const isLacking = !isShown && (RETRACT.has(relation) || this.#answered.has(id));
     if (isLacking || kind.fetchesMessage?.(relation)) this.#want(id);
   }
@@ -121,8 +121,8 @@ export class EntryAggregations {
   }
 
   /**
-   * Marks the aggregations of a log's records [from, to) as outdated: either for all those records, or only for the
-   * records that an aggregator keeps in memory.
+   * Marks the aggregations of a log's records [from, to) as outdated. With 'kept', this applies only to the messages
+   * that a feature holds in memory, such as pinned ones.
    */
   outdateRange(logKey: string, [from, to]: readonly [number, number], which: 'all' | 'kept'): void {
     const isInRange = (id: string) => {
@@ -144,17 +144,14 @@ export class EntryAggregations {
     return this.#aggregate(entry, origin);
   }
 
-  /**
-   * Computes the aggregations of an entry that is not kept in memory. The caller must read the message that the entry
-   * answers.
-   */
+  /** Computes the aggregations of an entry without tracking it. If it is a reply, `quote` must supply the quote. */
   aggregateOnce<E extends Entry>(entry: E, origin: Origin, quote: (id: string) => Quote): E {
     return aggregateEntry(entry, origin, { ...this.#context, quote });
   }
 
   /**
-   * Returns the record ids (hex) of an entry in memory, if the entry is so old that some of its relations may not have
-   * been read.
+   * Returns an entry's record id and any former id (hex), if the entry is older than the loaded history, so that some
+   * of its relations may not be loaded.
    */
   idsWithUnreadRelations(entryId: string): readonly string[] {
     const origin = this.#origins.get(entryId);
@@ -202,7 +199,10 @@ export class EntryAggregations {
     for (const id of this.#origins.keys()) this.#outdated.add(id);
   }
 
-  /** An older message without relations is skipped, because its aggregations depend only on the rules of its own time. */
+  /**
+   * Marks entries as outdated after the pool's settings have changed from `sinceMs` on. An earlier message without
+   * relations is skipped, because only the settings at its own time affect it.
+   */
   onRulesChanged(sinceMs: number): void {
     for (const [entry, { id, formerId, key }] of this.#origins) {
       const mayHaveRelations = formerId !== undefined || this.#relations.about(id).length > 0;
@@ -304,8 +304,8 @@ export class EntryAggregations {
   }
 
   /**
-   * Fetches the wanted messages. Most of them arrive with the history that is being read. An older message in memory is
-   * fetched too, because it may still lack its edits.
+   * Loads the messages in `#wanted`. It first waits for the history that is being read, which contains most of them. A
+   * message from before that history is read from the store even if it is in memory, because it may lack its edits.
    */
   async #fetchWanted(): Promise<void> {
     const { window, fetch } = this.#deps;

@@ -9,7 +9,7 @@ import { secondBodyOf } from '../../records/logs/second-body.ts';
 import { compareKeys, keyOf, type TimelineKey } from '../../records/timeline.ts';
 import { RELATIONS_PER_PERSON_MAX } from '../limits.ts';
 
-/** A relation keeps no bytes of its record, because those bytes would keep a whole frame in memory. */
+/** A relation holds no slice of its record's bytes, because that would keep the whole received frame in memory. */
 export interface Relation<Value = unknown> {
   readonly kind: string;
   /** The author's user id, in hex. */
@@ -25,11 +25,11 @@ interface RelationRules<Body, Value> {
   read(body: Body): Value | undefined;
   /** How many of one person's newest relations about one message are kept. The default is one. */
   readonly kept?: number;
-  /** A relation replaces the same person's earlier relations with the same subject. */
+  /** Returns a key for the value. A relation replaces the same person's earlier relations that have the same key. */
   subjectOf?(value: Value): string;
   /**
-   * [REC-15] Set for a kind with which authors say something about their own messages. Such a relation counts even
-   * while it is unconfirmed.
+   * [REC-15] If set, relations of this kind take effect even while their record is unconfirmed. This is for kinds that
+   * authors apply to their own messages, such as edits.
    */
   readonly countsUnconfirmed?: true;
   /** Returns true if this relation requires its message to be fetched from the store, however old the message is. */

@@ -90,8 +90,8 @@ export class StoredMessages {
   }
 
   /**
-   * [FILE-26] Loads a file's offer into memory. A file has an entry only while it is in memory, and a settled offer is
-   * not loaded until it is needed.
+   * [FILE-26] Loads a file message into the timeline, because its entry cannot be built anywhere else. Old file
+   * messages are skipped at startup, so it may not be there yet.
    */
   async #showOffer(record: StoredRecord): Promise<void> {
     const isUnread = record.header.kind === 'file' && record.wire.body && !this.#shown(record);
@@ -107,8 +107,8 @@ export class StoredMessages {
   }
 
   /**
-   * Builds a record's entry. Resolves with undefined for a file or a whisper, which have entries only in memory.
-   * `known` has messages by record id (hex), which can be quoted without being read.
+   * Builds a record's entry. Resolves with undefined for a file or a whisper, whose entries only the timeline has.
+   * `known` has already loaded messages by record id (hex), so that quoting them needs no read from the store.
    */
   async of(record: StoredRecord, known?: ReadonlyMap<string, Entry>): Promise<Entry | undefined> {
     let answers: string | undefined;

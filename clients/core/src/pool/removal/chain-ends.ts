@@ -1,6 +1,6 @@
-// Reads the `pool.end` statements of all releases. The statements end the logs of former members and of revoked
-// devices, and name who decides on records beyond those ends. Whoever has such a device's key could go on writing with
-// old dates, so the statements say which records count.
+// Reads `pool.end` statements, in the formats of all releases. A statement says where the logs of a former member or a
+// revoked device end, and so which of their records count. Dates cannot decide that, because whoever has the device's
+// key could backdate new records. The statements also determine who rules on records beyond an end.
 
 import {
   type Bytes,
@@ -25,8 +25,8 @@ export interface ChainEndsDeps {
 }
 
 /**
- * The map's keys are log keys, or log names (hex) from version 1 of `pool.end`. Statements of release 0.2.0 give
- * several ends the same name.
+ * Maps a log key, or a log name (hex) from version 1 of `pool.end`, to that log's end. The value is a list because
+ * release 0.2.0 could give several logs the same name.
  */
 type Ends = Map<string, readonly End[]>;
 
@@ -37,13 +37,16 @@ interface Ended {
   /** Each log's end comes from the newest statement that names the log. */
   readonly logs: Ends;
   /**
-   * The names in `logs` whose ends the member set. After the member has left, an owner's correction may only repeat
-   * those ends.
+   * The keys of `logs` whose ends the member chose. Ends that an owner names after the member has left are included,
+   * because the owner may merely be repeating the member's ends.
    */
   readonly ownNames: Set<string>;
-  /** The ends that removals have deleted from `logs`. */
+  /** The ends that the member chose, and that were taken out of `logs` when an owner removed the member. */
   readonly replaced: Ends;
-  /** The seq of a version 2 removal: for a user the newest removal, and for a device the first removal after the device's end. */
+  /**
+   * The chain seq at which an owner removed the user with a version 2 statement. For a user, this is the newest
+   * removal. For a device, it is the first removal after the device's logs were ended.
+   */
   removedSeq?: number;
   /** The ids (hex) of the rulings that the statements name. */
   readonly rulings: Set<string>;
@@ -54,7 +57,7 @@ export interface Subject {
   /** The device or the user (hex) that the statements name. */
   readonly id: string;
   readonly user: string;
-  /** True for a lost device, on whose records only its own user rules. Owners rule on a removed member's records. */
+  /** True for a lost device, whose own user rules on its records. False for a removed member, for whom owners rule. */
   readonly isDevice: boolean;
   /** The seq of the first `pool.end` statement about this device or user. */
   readonly sinceSeq: number;
@@ -176,9 +179,9 @@ export class ChainEnds {
   }
 
   /**
-   * [POOL-15] Returns true if a statement delegates the end of this log to the ruling with this id. The ruling gets no
-   * more authority than an end listed in the statement would have, so it yields to any statement that gives the log
-   * records or that is about the log's device.
+   * [POOL-15] Returns true if a statement names this ruling instead of listing the log's end. The ruling must have no
+   * more authority than a listed end, so it is ignored if any statement gives the log a non-empty end, or is about the
+   * log's device.
    */
   leavesTo(ruling: Bytes, logKey: string): boolean {
     const { rulings } = this.#ended.get(this.subjectOf(logKey)?.id ?? '') ?? {};
@@ -204,9 +207,9 @@ export class ChainEnds {
   }
 
   /**
-   * Also supports statements of release 0.2.0, in which several ends may share a name. The end that matches the last
-   * record stored here is chosen. Until an end matches, a log of the newest keys gets the first end, and a log of
-   * replaced keys may grow to the longest end.
+   * Looks up a log's end. Statements of release 0.2.0 may list several ends under one name; the end that matches the
+   * last record stored here is then chosen. If none matches, the first end is used, or the longest end if the log's
+   * device may have newer keys.
    */
   #endIn(logs: Ends | undefined, logKey: string): End | undefined {
     if (logs === undefined || logs.size === 0) return undefined;

@@ -1,6 +1,6 @@
-// [POOL-21] Reads the names of logs in version 1 of `pool.end`. The log ends in that version have no field for the
-// device, and a device keeps its incarnations when it renews its keys. So a member's logs have names that mix the
-// device id and the incarnation.
+// [POOL-21] Reads the log names in version 1 of `pool.end`, which has no field for a log's device. A log's random id
+// (its incarnation) is not enough as a name, because it stays the same when the device gets new keys and a new id. So
+// the name mixes the device id with the incarnation.
 
 import { type Bytes, type LogEnd, NO_RECORD, toHex } from '@rockpool/protocol';
 import { logIdOf } from '../../records/logs/device-log.ts';
@@ -13,9 +13,9 @@ export function mixedName(logKey: string): Bytes {
 }
 
 /**
- * Groups the log ends by name (hex), including the copies that releases from 0.3.0 to 0.5.0 signed for 0.2.0. A copy
- * repeats the last record of an earlier log end, and gets a count of 0. A copy is not skipped, because its author began
- * a new log after joining again.
+ * Groups the log ends by name (hex). For compatibility with 0.2.0, releases 0.3.0 to 0.5.0 also listed duplicates,
+ * which name the same last record as an earlier end. A duplicate becomes an empty end instead of being skipped, because
+ * its author began a new log after joining again.
  */
 export function endsByName(entries: readonly LogEnd[]): ReadonlyMap<string, readonly End[]> {
   const lasts = entries.map(([, , last]) => toHex(last));

@@ -1,6 +1,6 @@
 // [POOL-15] Builds the list of log ends for the `pool.end` statement about a member. Each device and each renewal of
-// keys adds two logs, so not all ends may fit. Owners name the remaining ends afterwards. A member who leaves can add
-// nothing later, and so lists the ends in rulings beforehand.
+// keys adds two logs, so the ends may not all fit into the statement. An owner adds the remaining ends afterwards. A
+// member who leaves can write nothing afterwards, and so first lists the ends in rulings, which the statement names.
 
 import { type Bytes, type DeviceLogEnd, LOG_ENDS_MAX } from '@rockpool/protocol';
 import { RULING_LOGS_MAX } from '@rockpool/protocol/conversation';
@@ -8,8 +8,8 @@ import { logKeyOf } from '../../records/logs/device-log.ts';
 import type { OpenPool } from '../open-pool.ts';
 
 /**
- * This device's logs come first, because its rulings count only for devices that accept the log that contains them. The
- * logs of the newest keys follow.
+ * Returns the ends of a user's logs, the most important first. This device's logs lead, because other devices accept
+ * its rulings only if they accept the log that contains them. The other logs follow, newest keys first.
  */
 function endsOf(openPool: OpenPool, user: string): readonly DeviceLogEnd[] {
   const isOwn = (device: string) => Number(device === openPool.deviceId);
@@ -22,8 +22,8 @@ function endsOf(openPool: OpenPool, user: string): readonly DeviceLogEnd[] {
 }
 
 /**
- * The member may have named an end beyond a log's last record, so the owner who removes the member repeats the end only
- * as far as the log is stored on this device.
+ * Shortens a log end to what this device stores, for an owner who removes a member. The member may have named an end
+ * beyond the log's last record, which would let them go on writing.
  */
 function storedPart(openPool: OpenPool, end: DeviceLogEnd): readonly DeviceLogEnd[] {
   const [device, incarnation, count] = end;

@@ -1,5 +1,6 @@
-// Reads and verifies the records that a witness has beyond a log's end. None of the records is stored: they may be a
-// thief's, and a stored retraction would delete its message at once.
+// Reads and verifies a log's tail: the records that a device or the mailbox (the witness) has beyond the end set by a
+// removal. The records are not stored, because a thief may have written them, and a stored retraction would delete its
+// message at once.
 
 import {
   type Bytes,
@@ -36,19 +37,19 @@ export interface Witness {
 export interface Tail extends End {
   readonly from: number;
   readonly witness: string | undefined;
-  /** False if a program wrote all of the tail's records automatically. */
+  /** False if all of the tail's records were written automatically, without any action by a person. */
   readonly hasContent: boolean;
-  /** The first of the tail's texts, files, edits and deletions. */
+  /** The tail's texts, files, edits and deletions that are shown to the user: the first UNCONFIRMED_SHOWN_MAX. */
   readonly messages: readonly (readonly [StoredRecord, UnconfirmedMessage])[];
-  /** The number of the tail's other records that a person has caused, such as further messages, whispers and reactions. */
+  /** The number of the tail's messages, whispers, reactions and similar records that are not in `messages`. */
   readonly more: number;
   /** The number of the tail's votes and pins, and of its messages that came without their bodies. */
   readonly unlisted: number;
   /** The name that the tail gives the pool. */
   readonly poolName?: string;
-  /** The rules that an owner's settings in the tail would set. */
+  /** The pool rules that the tail would change, if its author was an owner. */
   readonly rules: Partial<PoolRules>;
-  /** Whether the mailbox is on after the tail's settings. The field is set only if the tail switches the mailbox. */
+  /** Set if the tail turns the mailbox on (true) or off (false). */
   readonly hasMailbox?: boolean;
 }
 

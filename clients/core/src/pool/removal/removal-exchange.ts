@@ -1,6 +1,6 @@
-// [CLI-20] Sends a pool's removals to each connected device before anything else, and delays a device's frames while a
-// removal that it has sent is verified. So what is written after a removal reaches only devices that know of the
-// removal.
+// [CLI-20] Sends a pool's removals to each connected device before any other frame. On receiving a removal, holds back
+// the sender's later frames until the removal is verified. So a device always knows of a removal before it handles
+// anything that was written after it.
 
 import { type Bytes, equalRefs, findMember, type Ref, toHex } from '@rockpool/protocol';
 import { newestState } from '../../identity/chains/stored-chain.ts';

@@ -1,7 +1,7 @@
-// [REC-16] Shows unconfirmed records, which lie beyond the end of a removed author's log, to the user who may rule on
-// them. A witness that has such records names their logs to that user's devices, which fetch and verify the records and
-// ask the user. A witness could be colluding with whoever was removed, so a device decides by itself only about records
-// that provably existed before the removal.
+// [REC-16] Asks the user to keep or disown unconfirmed records, which lie beyond the end of a removed author's log. A
+// device that has such records (a witness) reports them to the devices that may rule on them, which fetch and verify
+// them. The witness could be colluding with the removed author, so records are kept without asking only if they
+// provably existed before the removal.
 
 import type { SerialQueue } from '@rockpool/async/serial-queue';
 import {
@@ -59,15 +59,12 @@ export interface ReviewDeps extends TailDeps {
 type Kept = Pick<Tail, 'from' | 'count' | 'id' | 'hasContent'>;
 
 interface Neighbour extends Witness {
-  /**
-   * `claims` are the unconfirmed logs that the neighbour last reported to have. `told` lists the logs that this device
-   * last reported to the neighbour.
-   */
+  /** The logs with unconfirmed records that the neighbour last reported. `told` is this device's last such report. */
   claims: readonly LogLength[];
   told: string;
   /**
-   * `rules` are the unconfirmed settings that the neighbour last sent, and `toldRules` lists the settings last sent to
-   * it. The received settings are kept, because this device may learn of the removal later.
+   * The unconfirmed settings that the neighbour last sent. They are remembered because this device may only learn of
+   * their author's removal later. `toldRules` lists the settings that this device last sent.
    */
   rules: readonly WireRecord[];
   toldRules: string;
@@ -77,7 +74,7 @@ interface Neighbour extends Witness {
 export class Review {
   readonly #deps: ReviewDeps;
   readonly #neighbours = new Map<Peer, Neighbour>();
-  /** The verified tails, by log key. A tail stays when its witness disconnects, so that the user can answer later. */
+  /** The verified records beyond each log's end. They stay when their source disconnects, for a later ruling. */
   readonly #tails = new Map<string, Tail>();
   readonly #reads: SerialQueue;
   #isReadingDue = false;
@@ -227,8 +224,8 @@ export class Review {
   }
 
   /**
-   * Reads a witness's tails. All logs of the witness are added to the questions together, so that the user is asked
-   * only once.
+   * Reads the unconfirmed records that a witness claims to have. The results for all logs are published together, so
+   * that the user is asked only once.
    */
   async readFrom(witness: Witness, claims: readonly LogLength[]): Promise<void> {
     const found = new Map<string, Tail>();
@@ -247,7 +244,10 @@ export class Review {
     if (found.size > 0) this.#deps.changed();
   }
 
-  /** Of two witnesses with the same records, the user's own devices are trusted most, and the mailbox least. */
+  /**
+   * Returns true if the witness has more of the log than was read so far, or has as much and is more trusted. The
+   * user's own devices are trusted most, and the mailbox least.
+   */
   #isBetter({ user }: Witness, logKey: string, length: number): boolean {
     const before = this.#tails.get(logKey);
     const trustIn = (it: string | undefined) => (it === this.#deps.user ? 2 : it ? 1 : 0);
@@ -256,8 +256,8 @@ export class Review {
   }
 
   /**
-   * Keeps, without asking the user, the messages that provably existed before their author's membership ended. These
-   * are the records for which `isProof` is true and all earlier records, because each record names its predecessor.
+   * Keeps, without asking the user, the messages that provably existed before their author's membership ended. A record
+   * for which `isProof` is true also proves all earlier records of its log, because the log is hash-linked.
    */
   async keepProven(
     witness: Witness,
@@ -294,8 +294,7 @@ export class Review {
     const unnamed = [...logs.logs()].filter(({ key, length }) => {
       const subject = logs.unconfirmed.from(key) === 0 ? chainEnds.subjectOf(key) : undefined;
       if (subject === undefined || !chainEnds.isFull(subject.id)) return false;
-      // In a lost device's log, only the part that the device's own user had named is certain to be free of a thief's
-      // records.
+      // A lost device's log may contain a thief's records beyond the end that the device's own user gave it.
       const mayBeStolen =
         chainEnds.names(deviceOf(key)) && length > (chainEnds.removalOf(key)?.replaced.count ?? 0);
       return !mayBeStolen && this.openEndOf(key)?.count === 0;
@@ -315,8 +314,8 @@ export class Review {
   }
 
   /**
-   * Returns one question for each removed member, and one for each person's lost devices. Records that only change a
-   * person's own name or picture cause no question.
+   * Returns the keep-or-disown questions for the user: one for each removed member, and one for each person's lost
+   * devices. The user is not asked about records that only change a person's own name or picture.
    */
   questions(): readonly UnconfirmedQuestion[] {
     return [...this.#byQuestion()].flatMap(([id, tails]) => {
@@ -353,8 +352,8 @@ export class Review {
   }
 
   /**
-   * Writes the user's answer as a ruling. Returns false if the question is no longer open, or has grown since the user
-   * saw it.
+   * Writes the user's answer as a ruling. Returns false if the question has already been decided, or covers more
+   * records than when the user saw it.
    */
   async decide(questionId: string, keeps: boolean): Promise<boolean> {
     const tails = this.#byQuestion().get(questionId);
@@ -365,14 +364,14 @@ export class Review {
   }
 
   /**
-   * A lost device's logs form a separate question, because owners also rule on a removed member's lost devices and must
-   * be able to discard only the thief's records.
+   * The user is asked separately about the logs of lost devices, so that an owner can disown a thief's records and
+   * still keep the removed member's own.
    */
   #isOfLostDevice(logKey: string): boolean {
     return this.#deps.chainEnds.names(deviceOf(logKey)) || this.#deps.isShutOut(deviceOf(logKey));
   }
 
-  /** The id of a question changes with the records that it covers. */
+  /** Groups the tails by question id. The id changes whenever the records that the question covers change. */
   #byQuestion(): ReadonlyMap<string, readonly (readonly [logKey: string, Tail])[]> {
     const groups = Map.groupBy(
       this.#tails,
@@ -384,8 +383,8 @@ export class Review {
   }
 
   /**
-   * Returns the ends that rulings have moved beyond the chain's ends, for the logs on which this device may rule. The
-   * keys are the device or user id (hex), and then the log key.
+   * Returns the log ends that rulings have extended beyond what the chain says, for the logs on which this device may
+   * rule. The outer key is the device or user id (hex), and the inner key is the log key.
    */
   keptEnds(): ReadonlyMap<string, ReadonlyMap<string, End>> {
     const { logs, chainEnds, hasSay, device } = this.#deps;

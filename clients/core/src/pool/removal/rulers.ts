@@ -1,4 +1,4 @@
-// Decides who may rule on the unconfirmed records of a pool, and creates the review in which those users are asked.
+// Decides who may keep or disown a pool's unconfirmed records, and creates the `Review` that asks those users.
 
 import { toHex } from '@rockpool/protocol';
 import type { Scope } from '../../base/scope.ts';
@@ -21,8 +21,9 @@ interface OpenPool {
 }
 
 /**
- * [REC-16] A ruling must cite the removal or a later chain entry, and must lie within the end that the chain gives the
- * ruling's own log. So a removed device can rule neither on itself nor on another device that rules on it.
+ * [REC-16] Returns true if a ruling counts for this log. It must cite the removal or a later chain entry. If the chain
+ * has ended the ruling's own log, it must also lie before that end. So a removed device can rule neither on itself nor
+ * on a device that rules on it.
  */
 export function mayRule(
   { chainEnds, members, authors }: OpenPool,
@@ -34,8 +35,8 @@ export function mayRule(
   const subject = chainEnds.subjectOf(logKey, header.poolSeq);
   if (subject === undefined || header.poolSeq < subject.sinceSeq) return false;
   const ownEnd = chainEnds.endOf(ruling.logKey);
-  // The logs of a lost device end only once the device that removed it has caught up. Until then, the lost device's
-  // earlier rulings must stay valid.
+  // A lost device's logs get their end only after the device that removed it has synced the pool. Until then, the
+  // rulings that the lost device wrote before its removal must stay valid.
   const isInTime = members.mayWrite(device) || members.wroteInTime(device, header.ms);
   const counts = ownEnd === undefined ? isInTime : header.seq < ownEnd.count;
   if (!counts || members.isTemporary(header.device)) return false;

@@ -1,6 +1,6 @@
-// Judges a chain entry that ends a membership or revokes a device, as another device has passed it on. Earlier chain
-// entries may be missing here, so the entry is judged as if it were the next entry of the stored chain. The functions
-// are pure; the caller verifies the signatures.
+// Validates a chain entry that ends a membership or revokes a device, when it comes from a peer instead of a node.
+// Earlier chain entries may be missing here, so the entry is validated as if it were the next entry of the stored
+// chain. The functions are pure; the caller verifies the signatures.
 
 import {
   type Bytes,
@@ -60,8 +60,8 @@ export function readRemoval(chains: StoredChains, envelope: Bytes): SignedRemova
 }
 
 /**
- * Returns true if a node has sent the chain entry at the removal's seq. That entry then counts instead of the removal,
- * whatever it says.
+ * Returns true if the stored chain, which comes from the nodes, has reached the removal's seq. The stored entry then
+ * overrides the peer's removal, even if the two differ.
  */
 export function isSettled(chains: StoredChains, { pool, user, seq }: SignedRemoval): boolean {
   const chain = pool === undefined ? chains.user(user) : chains.pool(pool);

@@ -67,9 +67,9 @@ export class Suspensions {
   }
 
   /**
-   * Reads a chain entry that a device has passed on. Returns undefined if the entry suspends nobody new. Otherwise the
-   * promise resolves to false if the entry can be neither verified nor read from a node, so that this device does not
-   * know whom it must keep out.
+   * Handles a removal that a peer has sent. Returns undefined if it suspends nobody new. Otherwise returns a promise,
+   * which resolves to false if the removal can be neither verified nor read from a node. This device then does not know
+   * whether somebody must be kept out.
    */
   add(envelope: Bytes): Promise<boolean> | undefined {
     const { chains, session } = this.#deps;
@@ -128,8 +128,8 @@ export class Suspensions {
   }
 
   /**
-   * A failed write is harmless: neighbours pass the chain entry on again at the next start, and a row that was not
-   * deleted is dropped again.
+   * Stores or deletes a removal's row. A failure is harmless: at the next start, peers send a missing removal again,
+   * and `load` drops an outdated one again.
    */
   #save(id: string, row: Bytes | undefined): void {
     this.#deps.writer.putUnawaited(rowKeys.suspensions + id, row);

@@ -1,6 +1,6 @@
-// [REC-18] Accepts cautious rules from a witness, as unconfirmed records. A device that knows of a removal refuses the
-// settings that the remover lacked. Without this module, the device would pass on messages that those settings hide,
-// and delete messages that they keep.
+// [REC-18] Accepts from a peer a removed owner's unconfirmed settings, if they are cautious: if they hide the history
+// or keep messages for longer. Records beyond a removed log's end are normally refused. Without this exception, the
+// device would pass on messages that those settings hide, and delete messages that they keep.
 
 import { decodeAnyRecord, type WireRecord } from '@rockpool/protocol';
 import { logKeyOf, type StoredRecord } from '../../records/logs/device-log.ts';
@@ -24,7 +24,7 @@ export async function applyWitnessedRules(
   if (rules.length > 0) await logs.addFromPeer(rules, 'witness');
 }
 
-/** Any time limit passes this check, because only `Rules` can tell whether the limit is longer than the previous limit. */
+/** Accepts any time limit for messages, because only `Rules` can tell whether it is longer than the previous limit. */
 function mayBeCautious(record: Pick<StoredRecord, 'header' | 'wire'>): boolean {
   const body = secondBodyOf(record);
   const rule = body?.kind === 'setting' ? parseRule(body.key, body.value) : undefined;

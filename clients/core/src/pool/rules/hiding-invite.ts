@@ -1,5 +1,5 @@
-// [CON-4] Reads from an invite whether the pool hid its history. Every device has read the invite before it meets the
-// newcomer, whereas the `setting` record comes only from other members.
+// [CON-4] Reads from an invite whether the pool hid its history from newcomers. The invite is in the chain, so every
+// device has it before it meets the newcomer. The `setting` record comes only from other members, and may be missing.
 
 import { equalBytes, type PoolInvite, peekPoolStatement } from '@rockpool/protocol';
 import type { PoolChain } from '../../identity/chains/stored-chain.ts';

@@ -1,5 +1,5 @@
-// Decides which messages this device keeps and passes on: it deletes messages that are too old, and sends newcomers no
-// earlier messages if the rules say so. Headers always stay, because they form the hash chain of each log.
+// Decides which messages this device stores and passes on. It deletes expired messages, and withholds earlier messages
+// from newcomers if the pool hides its history. Record headers always stay, because they form each log's hash chain.
 
 import type { SerialQueue } from '@rockpool/async/serial-queue';
 import {
@@ -71,15 +71,12 @@ export interface KeepingDeps {
 export class Keeping {
   /** The number of days for which this device keeps the pool's messages. With 0, it keeps them as long as the pool does. */
   daysHere = 0;
-  /**
-   * Returns true if records may be waiting on a server that this device has yet to read. The mailbox feature sets this
-   * function.
-   */
+  /** Returns true if the mailbox may have records that this device has not read yet. The mailbox's client sets this. */
   hasUnreadNamespace = () => false;
   readonly #deps: KeepingDeps;
   /**
-   * The time before which this device's own limit deletes messages. The time never goes back, so that deleted messages
-   * are not fetched again.
+   * Messages from before this time have expired under this device's own limit, `daysHere`. The time never decreases, so
+   * that deleted messages are not fetched again.
    */
   #hereBeforeMs = 0;
   /** Entries older than this time are deleted, by the time limit of the pool or of this device. */
@@ -134,8 +131,8 @@ export class Keeping {
   }
 
   /**
-   * [CON-5] Expiry is judged by the record's own time. A relation is newer than its message, so it is also deleted
-   * together with the message if that message is stored here.
+   * [CON-5] Checks only the record's own time. A relation is newer than its message, so `ExpiredBodies` also deletes it
+   * when its message expires, provided that the message is stored here.
    */
   isExpired(record: StoredRecord): boolean {
     if (shownTime(record).ms >= this.#deletedBeforeMs) return false;
@@ -205,7 +202,7 @@ export class Keeping {
     );
   }
 
-  /** Returns the time of the last join before which messages were hidden from a member (hex id), if there is such a join. */
+  /** Returns when a member (hex id) last joined without access to the earlier messages, or undefined if never. */
   hiddenBeforeMs(user: string): number | undefined {
     const absence = this.#onceHiddenAbsences(this.#deps.authors.deviceOf(user) ?? '').at(-1);
     return (absence?.joined ?? this.chatClosedTo(user))?.timeMs;
@@ -244,16 +241,17 @@ export class Keeping {
     if (!this.#isStarted || this.#deps.scope.isClosed) return;
     this.#cancelCheck?.();
     const { rules, scope, session, isBehind } = this.#deps;
-    // A deletion that is due waits for records that are on their way, because one of those records may lift the limit.
+    // Deletion pauses while records are still arriving, because one of them may lift the time limit.
     const isWithholdingDue = this.isWithholding !== this.#done.has(DONE_WITHHELD);
     const isDue = rules.current.keptDays > 0 || isWithholdingDue;
-    // Nothing expires without the servers' time, so a start without the servers must not use up the allowed pauses.
+    // Nothing expires until the servers' time is known, so an offline start must not use up the limited number of
+    // pauses in which deletion waits for the mailbox.
     const mayExpire = rules.current.keptDays > 0 && session.isClockRight;
     const waitsForNamespace =
       mayExpire && this.#pauses < EXPIRY_NAMESPACE_PAUSES_MAX && this.hasUnreadNamespace();
     const isPaused = isDue && this.#pauses < EXPIRY_PAUSES_MAX && (waitsForNamespace || isBehind());
     this.#pauses = isPaused ? this.#pauses + 1 : 0;
-    // The expiry is deferred, because the records that are being read may contain further rules.
+    // Expiry runs in a microtask, because the rest of the records being read may change the time limit again.
     if (!isPaused) void Promise.resolve().then(() => this.#expire());
     if (!isPaused && isWithholdingDue) this.#run(() => this.#deleteWithheld());
     if (this.daysHere === 0 && !isDue) return;
@@ -262,8 +260,8 @@ export class Keeping {
   }
 
   /**
-   * Ends a pause of the expiry check early if its reason is gone, so that expired messages are shown no longer than
-   * necessary.
+   * Runs a paused expiry check at once if all awaited records have arrived, so that expired messages are not shown for
+   * longer than necessary.
    */
   resume(): void {
     if (this.#pauses > 0 && !this.hasUnreadNamespace() && !this.#deps.isBehind()) this.check();
@@ -280,8 +278,8 @@ export class Keeping {
     }
     const beforeMs = Math.max(this.#hereBeforeMs, rules.expiredBeforeMs(nowMs));
     if (beforeMs === 0 && this.#deletedBeforeMs === 0) return;
-    // If the cut-off has moved back, all logs are processed again, because bodies that were deleted too early come back
-    // from other devices.
+    // If the cut-off has moved back, deletion starts again from the beginning of each log, because other devices will
+    // resend the bodies that were deleted too early.
     if (beforeMs < this.#deletedBeforeMs) this.#done = new Map();
     this.#deletedBeforeMs = beforeMs;
     onExpired(beforeMs);
@@ -352,8 +350,8 @@ export function hasContent({ header }: StoredRecord): boolean {
 }
 
 function isDuring({ left, joined }: Absence, { poolSeq, ms }: Written): boolean {
-  // Both the cited seq and the time are compared, because first logs may cite an old chain entry, and a clock may be
-  // behind.
+  // A record is older than a chain entry only if both its cited seq and its time say so. Either alone can mislead: a
+  // record in a first log may cite an old chain entry, and the author's clock may be behind.
   const isBefore = (chainEntry: Absence['left']) =>
     chainEntry !== undefined && poolSeq < chainEntry.seq && ms < chainEntry.timeMs;
   return isBefore(joined) && !isBefore(left);

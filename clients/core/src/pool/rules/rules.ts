@@ -13,10 +13,10 @@ import { CONFIRMATIONS_MAX, KEPT_DAYS_MAX } from '../limits.ts';
 export const DAY_MS = 24 * 3600 * 1000;
 /** [BOX-5] The key of the setting that turns the mailbox on or off. This setting is not part of `PoolRules`. */
 export const MAILBOX_SETTING = 'mailbox';
-/** [BKP-7] The key of the setting that turns the pool backup on or off. This setting is not part of `PoolRules` either. */
+/** [BKP-7] The key of the setting that turns the pool backup on or off. This setting is not part of `PoolRules`. */
 export const BACKUP_SETTING = 'backup';
 
-/** The content of a `setting` record whose key `Rules` reads. */
+/** The content of a `setting` record that changes a rule, renames the pool or silences a member. */
 export interface Setting extends Pick<SettingEntry, 'key' | 'value' | 'folder'> {
   /** The member (hex id) whom a `silence` setting is about. */
   readonly whom?: string;
@@ -73,7 +73,7 @@ export interface RulesDeps {
   authorOf(record: StoredRecord): string | undefined;
   citesOwnership(record: StoredRecord): boolean;
   isUnconfirmed(position: Position): boolean;
-  /** Called when the rules have changed. For all times before `sinceMs`, `at` still returns the same rules. */
+  /** Called when the rules have changed. The rules that applied before `sinceMs` are unaffected. */
   changed(sinceMs: number): void;
 }
 
@@ -86,11 +86,11 @@ export type Written = Pick<StoredRecord['header'], 'poolSeq' | 'ms'>;
 export class Rules {
   readonly #deps: RulesDeps;
   /**
-   * The changes are sorted by the cited chain entry first, so that a former owner, who must cite an old entry, cannot
-   * overrule a later change.
+   * All changes, sorted by the chain entry that they cite and then by time. A former owner's change counts only if it
+   * cites an entry from when they were an owner, so it cannot overrule a later change.
    */
   #all: readonly Change[] = [];
-  /** The changes in `#all` that take effect: the confirmed changes, and the unconfirmed changes that are cautious. */
+  /** The changes that take effect: all confirmed ones, and unconfirmed ones that hide messages or keep them longer. */
   #changes: readonly Change[] = [];
 
   constructor(deps: RulesDeps) {
@@ -153,8 +153,8 @@ export class Rules {
   }
 
   /**
-   * [REC-15] Works like `hidesHistoryFrom`, but for this device's own user, whose device must not delete messages that
-   * an unconfirmed change has opened to them.
+   * [REC-15] Works like `hidesHistoryFrom`, but for this device's own user. All unconfirmed changes count here, so that
+   * this device does not delete messages that such a change has made visible to the user.
    */
   hidesHistoryHere(joinedSeq: number): boolean | undefined {
     return hidesHistory(this.#all, joinedSeq);
@@ -239,8 +239,8 @@ function rulesAfter({ rule, setting: { key, value, whom } }: Change, before: Poo
 }
 
 /**
- * [REC-15] Returns true if a change keeps messages for longer, or hides them. A ruling can undo such a change, but
- * cannot undo deleting or revealing messages.
+ * [REC-15] Returns true if a change keeps messages for longer, or hides them. Such a change is safe to apply while it
+ * is unconfirmed, because a ruling can undo it. Deleting or revealing messages cannot be undone.
  */
 function isCautious({ keptDays, history }: Partial<PoolRules>, before: PoolRules): boolean {
   if (keptDays === undefined) return history === 'sinceJoining';

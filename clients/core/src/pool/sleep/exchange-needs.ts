@@ -1,12 +1,11 @@
-// [MESH-10] Determines whether this device has something for another device in a pool, or may get something from that
-// device.
+// [MESH-10] Determines whether this device has records or files to exchange with other devices in a pool.
 
 import type { PoolInstance } from '../pool-instance.ts';
 
 /**
- * Returns true if the device (hex id) has reported all records that this device has. Only such a report counts, because
- * a connection seems open long after a phone has stopped the page. That applies to the device's own logs too, since it
- * may have lost what it wrote.
+ * Returns true if the device (hex id) has reported that it has all records that this device has. Having sent them is
+ * not enough, because a connection looks open long after a phone has suspended the page. The other device's own logs
+ * are checked too, because it may have lost what it wrote.
  */
 export function hasAllRecords({ logs, entries }: PoolInstance, device: string): boolean {
   for (const { key } of logs.logs()) {
@@ -15,7 +14,10 @@ export function hasAllRecords({ logs, entries }: PoolInstance, device: string): 
   return true;
 }
 
-/** Returns true if something is outstanding that the lengths of logs do not show: a gap, a missing body, a ruling or a file. */
+/**
+ * Returns true if this device lacks something that comparing log lengths would not reveal: the records in a gap, a
+ * body, a ruling or a file.
+ */
 export function isLacking({ logs, files, plugins, deps }: PoolInstance): boolean {
   const isWanted = ({ id }: { readonly id: string }) => {
     const file = deps.swarm.file(id);

@@ -22,7 +22,7 @@ export interface KnownPool {
   readonly isOwn: boolean;
   readonly name: string | undefined;
   readonly values: PoolValues;
-  /** The summary is set only while the pool sleeps, and until the opened pool has loaded. */
+  /** Set only while the pool sleeps or is still loading after it woke up. */
   readonly summary?: Summary;
   view(): PoolView;
   publishView(): PoolView;

@@ -36,8 +36,8 @@ export function summarize(openPool: PoolInstance, isLacking: boolean): Summary {
 }
 
 /**
- * A pool with a time limit gets no first screen, because without a running engine nothing would remove a message when
- * it expires.
+ * Returns the picture of the pool that the page shows until the engine runs. A pool whose messages expire gets none,
+ * because nothing would remove an expired message from the picture.
  */
 function screenOf({ deps, isMember, self }: PoolInstance, view: PoolView): Summary['screen'] {
   if (!isMember || keptMsOf(view) < Infinity) return undefined;
@@ -45,20 +45,20 @@ function screenOf({ deps, isMember, self }: PoolInstance, view: PoolView): Summa
   return data === undefined ? undefined : { data, untilMs: expiryOf(deps.chains, self) };
 }
 
-/** Returns the shorter of the pool's time limit and this device's time limit, or Infinity if there is no limit. */
+/** Returns how long messages are kept: the shorter of the pool's limit and this device's, or Infinity without one. */
 function keptMsOf({ rules, keptDaysHere }: PoolView): number {
   return Math.min(rules?.keptDays || Infinity, keptDaysHere || Infinity) * DAY_MS;
 }
 
 /**
- * Returns the next time at which an invite or a message expires. `listedMs` is the time at which the first message in
- * the summary expires.
+ * Returns when the pool must wake up, which is mostly when the next invite or message expires. `listedMs` is the time
+ * at which the first message in the summary expires.
  */
 function dueMsOf(view: PoolView, nowMs: number, listedMs: number): number {
   const keptMs = keptMsOf(view);
   const readMs = (view.entries.find(isTextOrFile)?.timeMs ?? Infinity) + keptMs;
-  // The pool also opens periodically, because older messages have not been read, and drawings and other people's
-  // whispers have no entries.
+  // The pool also wakes up periodically, to expire what the view does not show: older messages that are not loaded,
+  // drawings, and other people's whispers.
   const otherMs = Math.max((view.createdMs ?? 0) + keptMs, nowMs + EXPIRY_ASLEEP_MS);
   return Math.min(
     nowMs + SLEEP_MAX_MS,
@@ -74,8 +74,7 @@ function dueMsOf(view: PoolView, nowMs: number, listedMs: number): number {
 function listedEntries(view: PoolView): readonly Entry[] {
   const told = view.entries.filter((it) => !isMinorChange(it));
   const shown = told.filter(({ author }) => view.ignored[author.userId]?.how !== 'blocked');
-  // The newest entry other than a whisper or a deletion is kept too, because another pool may show a whisper and its
-  // deletion.
+  // A whisper or its deletion may be listed under another pool, so the newest entry that is neither is included too.
   const ofPool = shown.filter((it) => !('whisperTo' in it) && it.kind !== 'retracted');
   const newest = [told, shown, ofPool].flatMap((entries) => [
     ...entries.slice(-1),

@@ -18,7 +18,7 @@ import type { PoolView } from '../../view/pool.ts';
 
 declare module '../../base/ports.ts' {
   interface Platform {
-    /** Set by a page whose pools sleep, and which opens showing one of those pools. */
+    /** Describes the screen that a page shows at its start. Only pages that let pools sleep set this. */
     readonly firstScreen?: {
       /** This pool opens before any other. */
       readonly poolId: Id | undefined;
@@ -41,14 +41,14 @@ export interface PluginSummary {
   readonly memos?: Partial<Memos>;
   /** These entries stay in the summary's view, beside the entries that the list of pools shows. */
   readonly entries?: readonly Entry[];
-  /** The entries that the feature keeps in its memo. The summary expires when one of them does. */
+  /** The entries that the feature stores in `memos` instead of the view. The summary expires when one of them does. */
   readonly hidden?: readonly Entry[];
   /** Removes the feature's fields that are large, or valid only while the pool is open. */
   shorten?(view: PoolView): PoolView;
 }
 
 export interface Summary {
-  /** Identifies the chains and keys from which the summary was built. */
+  /** A fingerprint of the chains and the device id from which the summary was built. It reveals an outdated summary. */
   readonly basis: string;
   /** The time, by the servers' clock, at which the pool must open again. 0 means at once. */
   readonly dueMs: number;
@@ -57,7 +57,7 @@ export interface Summary {
   readonly isMember: boolean;
   /** The other devices that have reported that they have all of this device's records. */
   readonly inStep: readonly Id[];
-  /** True if this device lacks something that any other device may have. */
+  /** True if this device is missing records, bodies, a ruling or a file, which any other device may have. */
   readonly isLacking: boolean;
   /** Set if the pool has never been opened on this device. Its view is empty, so clients do not get the view. */
   readonly isUnopened?: true;

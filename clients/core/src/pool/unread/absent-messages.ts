@@ -1,12 +1,12 @@
-// Tracks the records that nobody has seen on this device because they cannot be shown: deleted, expired or hidden
-// messages, and whispers without a key. Each record may still become a message, after a ruling, a lifted time limit or
-// the arrival of a wrapped key. So read markers must leave these records out.
+// Tracks absent messages, which this device cannot show: deleted, expired or hidden messages, and whispers without a
+// key. They must not be marked as read, because they may still appear after a ruling, a lifted time limit or the
+// arrival of the key.
 
 import { type Run, type Runs, withoutRun, withRun } from './runs.ts';
 
 /**
- * The number of runs is limited, because each run splits the ranges that a user's devices share as read. Most absent
- * records never become messages, so the oldest runs are dropped.
+ * At most this many ranges of absent messages are tracked, because each one splits the read ranges that a user's
+ * devices sync. The oldest are dropped, since most absent messages never appear.
  */
 const RUNS_MAX = 32;
 

@@ -1,6 +1,6 @@
-// Tracks what a user has had on the screen of any device. A read marker says how much of a log was read without a gap,
-// and runs say what was read beyond the marker (docs/internals/adr/0047-unread-by-message.md). Markers and runs are
-// shared between the user's devices.
+// Tracks which records a user has seen on any of their devices. A read marker says how much of a log was read without a
+// gap, and runs (ranges of seqs) say what was read beyond the marker (docs/internals/adr/0047-unread-by-message.md).
+// The user's devices sync both.
 
 import type { PoolValues } from '../pool-values.ts';
 import { has, intersection, type Run, type Runs, withoutRun, withRun } from './runs.ts';
@@ -8,9 +8,9 @@ import { has, intersection, type Run, type Runs, withoutRun, withRun } from './r
 const RUNS_HERE_MAX = 16;
 
 /**
- * [REC-11] After a restore, a position may have had two records, and a read marker does not say which record was read.
- * So the runs under the prefix VACATED are the positions for which the markers do not count, and the runs under
- * READ_AGAIN are those of these positions whose present record was read.
+ * [REC-11] Prefixes for log keys. After a device is restored, a record may move away and another may take its position,
+ * and a read marker does not say which of them was read. VACATED lists such positions, for which markers do not count.
+ * READ_AGAIN lists the vacated positions whose new record was read.
  */
 const [VACATED, READ_AGAIN] = ['!', '*'];
 
@@ -113,10 +113,9 @@ export class ReadMarkers {
   }
 
   /**
-   * Shares what was read on this device, and returns the lengths up to which the logs have nothing unread.
-   * `withoutUnread` returns the length up to which a log has no unread message, so that a read marker can skip the
-   * records that are not messages, which nobody reads. `absentIn` returns the records that a marker must not skip,
-   * because they may still become messages.
+   * Tells the user's devices what was read here, and returns the lengths up to which the logs have nothing unread.
+   * `withoutUnread` returns the length up to which a log has no unread message, so that a marker can skip records that
+   * are not messages. `absentIn` returns the messages that cannot be shown yet, which a marker must not skip.
    */
   share(withoutUnread: (logKey: string) => number, absentIn: (logKey: string) => Runs): Lengths {
     if (this.#unshared.size === 0 && !this.#hasUnsharedRuns) return [];

@@ -65,8 +65,8 @@ export async function loadUnread(store: StorePort, pool: Bytes) {
 }
 
 /**
- * Encodes the row. `logs` are the unread positions, and `readHere` the positions read on this device. Only release
- * 0.3.0 wrote `reused`, the vacated positions.
+ * `logs` are the unread positions, and `readHere` the positions read on this device. The schema's `reused` field, for
+ * positions whose record was moved away, was written only by release 0.3.0.
  */
 export function unreadRow(logs: RunsByLog, readHere: RunsByLog): Bytes {
   const limited = (all: RunsByLog) =>
@@ -80,8 +80,8 @@ export function absentRow(logs: RunsByLog): Bytes | undefined {
 }
 
 /**
- * Returns the entries that a release up to 0.2.0 counted as unread: the newest entries of each log up to that log's
- * count, and the newest of the other entries for the rest of the total. `updates` is sorted, oldest first.
+ * Works out which entries were unread from the counts that releases up to 0.2.0 stored. Each log's count is assigned to
+ * its newest entries, and the rest of the total to the newest remaining entries. `updates` has entry ids, oldest first.
  */
 export function countedEntries(
   { total, byLog }: FormerCounts,

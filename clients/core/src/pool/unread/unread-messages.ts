@@ -47,7 +47,7 @@ export class UnreadMessages {
   /** For each log key, the messages that other devices' read markers have marked as read since the pool was opened. */
   readonly #readElsewhere = new Map<string, Runs>();
   readonly #absent = new AbsentMessages();
-  /** New unread messages are saved without the usual delay, because a stored message counts as read unless the row names it. */
+  /** Saves new unread messages at once, because after a restart every message counts as read unless saved as unread. */
   readonly #saveUnread: Soon;
   #isAbsentSaved = true;
   /** The counts that a release up to 0.2.0 stored, until `migrate` has found their messages. */
@@ -166,16 +166,15 @@ export class UnreadMessages {
   }
 
   /**
-   * [REC-11] Decides whether the messages at positions that another device has vacated are read. A read marker that
-   * arrived with the repair may be meant for the moved record, so the message at that position is unread again. A
-   * message that had been read before the repair was really read.
+   * [REC-11] Decides whether a message is read after it has taken the position of a moved record. If the read marker
+   * for that position arrived together with the move, it may refer to the moved record, so the message becomes unread.
+   * If the message was read before the move arrived, it stays read.
    */
   judgeVacated(): void {
     const logs = this.#deps.logs();
     for (const logKey of this.#markers.logsWithVacated) {
       const { newest, length = 0 } = logs.log(logKey) ?? {};
-      // A log is skipped until its repair has arrived, because this device may still have the moved records at those
-      // positions.
+      // A log is skipped until the move has been applied here, because the old records may still be at those positions.
       if (newest === undefined || !logs.hasMoved(logKey) || logs.isMoved(logKey, newest.id))
         continue;
       const vacated = intersection(this.#markers.vacated(logKey), [[0, length]]);
@@ -206,8 +205,8 @@ export class UnreadMessages {
   }
 
   /**
-   * Marks whole logs as read. In "My devices", what a device has written is unread on the other devices until it is
-   * shown there, or until the pool is opened on the writing device again.
+   * Marks whole logs as read. In "My devices", a message is unread on the user's other devices until they show it, or
+   * until the user opens the pool again on the device that wrote it.
    */
   markLogs(logKeys: readonly string[]): void {
     for (const logKey of logKeys) this.#read(logKey, [0, this.#lengthOf(logKey)]);
@@ -348,8 +347,8 @@ export class UnreadMessages {
       this.needsMigration
         ? 0
         : Math.min(this.#lengthOf(key), this.#byLog.get(key)?.[0]?.[0] ?? Infinity);
-    // Records whose bodies were already missing before an update of the program are not among the absent messages, so
-    // they are added here.
+    // `#absent` lacks the records whose bodies were already missing before the program was updated, so everything from
+    // the first missing body on counts as absent too.
     const absentIn = (key: string) => {
       const [absent, first] = [this.#absent.of(key), logs().missingBodies.first(key)];
       return has(absent, first) ? absent : withRun(absent, [first, Infinity]);

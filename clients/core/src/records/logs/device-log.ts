@@ -1,5 +1,5 @@
-// Describes the log of one device incarnation in one pool. Only the log's end is in memory; the records are in the
-// store.
+// Describes one log of a device in a pool. A log is identified by its device and its incarnation, a random id that the
+// device chooses when it begins the log. Only the newest record is in memory; the others are in the store.
 
 import {
   type AnyHeader,
@@ -40,7 +40,7 @@ export interface DeviceLog {
   readonly key: string;
   readonly device: Bytes;
   readonly incarnation: Bytes;
-  /** The number of stored records that count. */
+  /** The number of stored records, without those that are hidden beyond the log's end. */
   length: number;
   /** The newest record, which is undefined if the log is empty or the record's row is damaged. */
   newest: StoredRecord | undefined;

@@ -29,7 +29,7 @@ export interface EarlyRecordsDeps
   /** Returns the stored log with this key. */
   log(key: string): DeviceLog | undefined;
   onEarly(record: StoredRecord): void;
-  /** Called when an early record has been replaced by the stored record, or does not count. */
+  /** Called when an early record has been replaced by its stored copy, or has been dropped. */
   onEarlyRemoved(record: StoredRecord): void;
 }
 
@@ -61,7 +61,7 @@ export class EarlyRecords {
    */
   missingPage(logKey: string, length: number): { readonly before?: number } | undefined {
     const stored = this.#deps.log(logKey)?.length ?? 0;
-    // This device's own logs are skipped, because their lost records are recovered in another way.
+    // This device's own logs are skipped, because the recovery from a rollback (CLI-3) restores their lost records.
     const isOwn = logKey.startsWith(toHex(this.#deps.self));
     if (isOwn || length - stored <= RECORDS_PER_FRAME_MAX) return undefined;
     const early = this.#byLog.get(logKey) ?? [];
@@ -98,7 +98,8 @@ export class EarlyRecords {
     const page = readPage(wires, this.#deps.recordContext().pool);
     const newest = page?.at(-1);
     if (page === undefined || newest === undefined) return 'refused';
-    // The newest signature covers all headers through `previous`. The other signatures are neither stored nor passed on.
+    // Only the newest signature is verified, because it covers the earlier headers through their hashes. The other
+    // signatures do not matter, since early records are neither stored nor passed on.
     const isValid = await isSigned(this.#deps, newest.signed);
     const context = this.#deps.recordContext();
     for (const { signed, record } of page) {
@@ -153,7 +154,7 @@ export class EarlyRecords {
       this.#remove(first);
       return true;
     }
-    // If the early records do not continue the stored record, the log has forked, and the stored part counts.
+    // If the early records do not follow on from the stored record, the log has forked, and the stored branch wins.
     if (record.header.seq + 1 >= first.header.seq && !continues(record, first)) {
       this.#drop(record.logKey);
     }

@@ -17,7 +17,7 @@ interface EndEnforcerDeps extends Pick<PoolLogsDeps, 'userOf' | 'onEndsChanged' 
   readonly unconfirmed: UnconfirmedRecords;
   readonly reader: LogReader;
   isSecond(logKey: string): boolean;
-  /** Makes the readers forget a log's records from seq `length` on. */
+  /** Makes the pool and its features forget a log's records from seq `length` on. */
   cut(logKey: string, length: number): void;
 }
 
@@ -56,8 +56,8 @@ export class EndEnforcer {
 
   /**
    * Shows records again after they have become unconfirmed, confirmed or disowned. `changed` maps each log key to the
-   * first affected seq. Readers keep only the newest of a person's pictures, pins or reactions, so the records that the
-   * affected records had replaced are read again too.
+   * first affected seq. Older pictures, pins and reactions of the same authors are read again too: features remember
+   * only the newest, and an older one may apply again.
    */
   async #showAgain(changed: ReadonlyMap<string, number>): Promise<void> {
     const { second, reader, userOf, isSecond, cut } = this.#deps;

@@ -1,4 +1,5 @@
-// Deletes the bodies of messages that have expired or are withheld, and the bodies of their relations (CON-4, CON-5).
+// Deletes the bodies of messages, and of their relations, that have expired (CON-5) or are withheld because the pool
+// hides its earlier history from this user (CON-4).
 
 import { decodeAnyRecord, equalBytes, toHex, type WireRecord } from '@rockpool/protocol';
 import { RECORDS_PER_READ } from '../limits.ts';
@@ -49,8 +50,9 @@ export class ExpiredBodies {
   }
 
   /**
-   * Returns true if a relation is deleted with its message. With a withheld message, only its edits and previews are
-   * withheld, because other devices cannot tell that a newcomer does not want the message's other relations.
+   * Returns true if a relation's body is deleted together with its message. An expired message loses all relations. A
+   * withheld message loses only its edits and previews, because other devices cannot tell that a newcomer does not want
+   * the other relations.
    */
   #isDeletedWith(message: StoredRecord | undefined, relationKind: string): boolean {
     if (message === undefined) return false;
@@ -75,7 +77,7 @@ export class ExpiredBodies {
     });
   }
 
-  /** Returns the records without the bodies of relations whose messages have expired on this device or are withheld. */
+  /** Strips the body from each relation whose message has expired on this device or is withheld. */
   async withoutOrphans(wires: readonly WireRecord[]): Promise<readonly WireRecord[]> {
     if (!this.#rules.hasStart()) return wires;
     const relations = await Promise.all(

@@ -1,6 +1,6 @@
-// [REC-15] Finds the point at which a removed device's log, as stored here, forks from the branch that the log's end
-// names. The records before that point are in both branches. The other branch is never stored, so the fork point is
-// saved instead.
+// [REC-15] A removed device's log may have two branches: the one stored here, and the one whose last record the removal
+// names as the log's end. This file finds the fork point, before which the records are in both branches. The other
+// branch is never stored, so the fork point is saved instead.
 
 import {
   bytes,
@@ -20,7 +20,7 @@ import { logKeyOf, type StoredRecord } from './device-log.ts';
 import type { End } from './log-ends.ts';
 import type { PoolLogDeps } from './pool-log-deps.ts';
 
-/** The first `count` records, up to the one with the id `id`, lead to the record with the id `end`. */
+/** Both branches share the first `count` records, the last of which has the id `id`. The other branch ends at `end`. */
 const rowSchema = map({ v: oneOf(1), count: uint(), id: bytes(32), end: bytes(32) });
 const ROW_BYTES_MAX = 256;
 
@@ -53,8 +53,8 @@ export class Forks {
   }
 
   /**
-   * Returns how many records of a forked log are known to lead to its end. Until that is known, returns 0 and starts a
-   * search for the other branch.
+   * Returns how many records the stored log shares with the branch that ends at `end`. If that is not known yet,
+   * returns 0 and starts a search for that branch.
    */
   async sharedCount(logKey: string, end: End): Promise<number> {
     const row = await this.#deps.platform.store.get(this.#keyOf(logKey));
@@ -66,8 +66,8 @@ export class Forks {
   }
 
   /**
-   * Follows the other branches through these records, which their hashes prove. Returns the logs whose fork points were
-   * found.
+   * Advances the running searches with these received records. Signatures are not checked, because a search succeeds
+   * only if the hashes lead to the log's end. Returns the logs whose fork points were found.
    */
   async follow(wires: readonly WireRecord[]): Promise<readonly string[]> {
     const found: string[] = [];

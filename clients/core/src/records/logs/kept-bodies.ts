@@ -14,7 +14,7 @@ import type { MovedRecords } from './moved-records.ts';
 import { Retractions } from './retractions.ts';
 import { secondBodyOf } from './second-body.ts';
 
-/** Only these kinds of bodies are decoded here, because opening a pool reads thousands of bodies. */
+/** Only these kinds affect which bodies are kept. Others are not decoded, because opening a pool reads thousands. */
 const APPLIED_KINDS = ['retract', 'moved'];
 
 export interface KeptBodiesDeps extends MissingBodiesDeps {
@@ -32,7 +32,7 @@ export interface KeptBodiesDeps extends MissingBodiesDeps {
    * user joined.
    */
   isWithheld(record: StoredRecord): boolean;
-  /** Deletes the retracted or expired bodies at these positions, and those of the record with this id and of its edits. */
+  /** Deletes the bodies at these positions, and of the record with this id and its edits, if retracted or expired. */
   deleteBodies(positions: readonly Position[], id?: Bytes): void;
 }
 
@@ -77,7 +77,7 @@ export class KeptBodies {
     const position = positionOf(record);
     if (record.wire.body !== undefined) {
       this.missing.delete(record.id);
-      // Expired and withheld bodies are not deleted here, but a page at a time by `deleteBefore`.
+      // Expired and withheld bodies are left to `ExpiredBodies.deleteBefore`, which deletes a page at a time.
       if (isDeleted && this.isRetracted(record)) this.#deps.deleteBodies([position]);
     } else if (this.isMissing(record) && !this.#refused.has(toHex(record.id))) {
       // A loose record's body is not tracked as missing, because it comes with the rest of its log.
@@ -99,8 +99,8 @@ export class KeptBodies {
   }
 
   /**
-   * Reduces a retraction to a plain member's retraction, or cancels it if `isWhole` is true. Returns the id of the
-   * retracted message if anything changed.
+   * Cancels a retraction if `isWhole` is true. Otherwise only takes away its owner's authority, so that it applies to
+   * its author's own messages alone. Returns the id of the retracted message if anything changed.
    */
   async undoRetraction(record: StoredRecord, isWhole: boolean): Promise<Bytes | undefined> {
     const body = record.header.kind === 'retract' ? secondBodyOf(record) : undefined;
@@ -109,7 +109,7 @@ export class KeptBodies {
     return (await this.#retractions.undo(body.of, user, isWhole)) ? body.of : undefined;
   }
 
-  /** Applies a `moved` record. Retractions of the former ids also apply to the copies. */
+  /** Applies a `moved` record. If an original record was retracted, the body of its copy is deleted too. */
   addMoved(device: Bytes, body: SecondBodies['moved']): void {
     const author = this.#deps.userOf(device);
     for (const [id, copy] of this.#deps.moved.add(device, body)) {

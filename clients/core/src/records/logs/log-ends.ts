@@ -11,16 +11,16 @@ export interface End {
   readonly count: number;
   readonly id: Bytes;
   /**
-   * [POOL-15] Set if this end is only the longest of several candidate ends. The log ends at the first record that has
-   * one of these ids.
+   * [POOL-15] Set if a statement of release 0.2.0 leaves open which of several ends is this log's. `count` is then the
+   * longest candidate, and the log ends at the first record that has one of these ids.
    */
   readonly among?: readonly Bytes[];
 }
 
-/** The end of a log whose author's logs have ended, but which neither the chain nor a `closed` record names. */
+/** The end of a log that its author's removal or `closed` record does not list: none of its records count. */
 export const EMPTY_END: End = { count: 0, id: NO_RECORD };
 
-/** An empty end that, unlike NOTHING, is permanent, so the author begins a new log. */
+/** Equal to EMPTY_END in value, but permanent: `OwnLog` tells them apart by identity, and begins a new log. */
 const EMPTIED: End = { ...EMPTY_END };
 
 /** Converts an end into the form in which statements and rulings name it. */
@@ -29,8 +29,8 @@ export function entryOf([logKey, { count, id }]: readonly [string, End]): Device
 }
 
 /**
- * [POOL-20] Describes the newest chain entry with which an owner has removed a log's author, and the end that this
- * removal has replaced.
+ * [POOL-20] Describes the newest chain entry in which an owner removed a log's author. `replaced` is the end that the
+ * author had given the log before, and that the removal overrides.
  */
 export interface Removal {
   readonly seq: number;
@@ -40,10 +40,7 @@ export interface Removal {
 export interface LogEndsDeps {
   userOf(device: Bytes): string | undefined;
   removalOf(logKey: string): Removal | undefined;
-  /**
-   * Returns where the pool's chain ends a log. Returns NOTHING for a removed device's or member's log that the chain
-   * does not name.
-   */
+  /** Returns where the pool's chain ends a log, or EMPTY_END if it removes the author without listing this log. */
   chainEndOf(logKey: string): End | undefined;
   /** Returns true if the author of a ruling may decide about this log. */
   mayRule(ruling: Pick<StoredRecord, 'header' | 'logKey'>, logKey: string): boolean;
@@ -51,7 +48,7 @@ export interface LogEndsDeps {
   chainLeavesTo(ruling: Bytes, logKey: string): boolean;
   /** Returns the id (hex) that a device had before it renewed its keys. */
   formerOf(device: string): string | undefined;
-  /** Returns true if the keys of this id (hex) were renewed a second time, by a restored backup. */
+  /** Returns true if the keys of this device id (hex) were renewed twice, as after a restore from a backup. */
   isRenewedTwice(device: string): boolean;
 }
 
@@ -80,8 +77,8 @@ export class LogEnds {
    */
   readonly #movedLater = new Set<string>();
   /**
-   * The rulings, by the log that a ruling is about and then by the log that contains the ruling. For each verdict, only
-   * the ruling that reaches furthest matters.
+   * The rulings, by the log that they are about, and then by the log that contains them and by whether they keep or
+   * disown. Each inner key has only the ruling that covers the most records.
    */
   readonly #rulings = new Map<string, Map<string, Ruling>>();
 
@@ -143,8 +140,8 @@ export class LogEnds {
     const rulings = this.#rulings.get(logKey) ?? new Map<string, Ruling>();
     const name = `${ruling.record.logKey}/${ruling.keeps}`;
     const { count = -1, record } = rulings.get(name) ?? {};
-    // A repeated ruling replaces the earlier ruling, because a member who tries again to leave repeats the ends, and
-    // the chain names only the later ruling.
+    // A later ruling with the same end replaces the earlier one. A member whose attempt to leave failed writes the
+    // rulings again, and the chain then names only the later ones.
     const isRepeated =
       ruling.count === count && ruling.record.header.seq > (record?.header.seq ?? 0);
     if (ruling.count <= count && !isRepeated) return false;
@@ -174,14 +171,14 @@ export class LogEnds {
     return this.#rulingsOn(logKey).some(({ keeps }) => !keeps);
   }
 
-  /** Returns true if a ruling has declared this record, which no end vouches for, to be a thief's. */
+  /** For a record that is not known to lie before its log's end: returns true if a ruling declares it a thief's. */
   disowns({ logKey, header }: Pick<StoredRecord, 'logKey' | 'header'>): boolean {
     return this.isDisowned(logKey) || header.seq >= (this.shownEndOf(logKey)?.count ?? Infinity);
   }
 
   /**
-   * Returns the end beyond which this device hides records. Only a disowned log has such an end; other logs are shown
-   * beyond their end too.
+   * Returns the end beyond which this device hides records, or undefined unless a ruling has disowned the log. In other
+   * logs, the records beyond the end are shown as unconfirmed.
    */
   shownEndOf(logKey: string): End | undefined {
     return this.isDisowned(logKey) ? this.removalEndOf(logKey) : this.#disownedEndOf(logKey);
@@ -208,9 +205,9 @@ export class LogEnds {
   }
 
   /**
-   * [POOL-20] A removed member's earlier rulings that kept their own records no longer count. If the log becomes
-   * shorter as a result, earlier disowning rulings are dropped too, because from the new end on they would delete
-   * records that are not a thief's.
+   * [POOL-20] Returns the rulings that count for a log. Once a member is removed, their earlier rulings that kept their
+   * own records are ignored. If that shortens the log, earlier disowning rulings are ignored too, because they would
+   * apply from the new end on, and so delete records that are not a thief's.
    */
   #rulingsOn(logKey: string): readonly Ruling[] {
     const { userOf, chainEndOf, removalOf } = this.#deps;
@@ -226,7 +223,7 @@ export class LogEnds {
     return isShorter ? remaining.filter((it) => it.keeps || !isEarlier(it)) : remaining;
   }
 
-  /** Logs that a closed device did not name do not count. */
+  /** If a device's `closed` record does not list one of its logs, none of that log's records count. */
   #closedEndOf(logKey: string): End | undefined {
     const closing = this.closingOf(deviceOf(logKey));
     return closing && (closing.ends.get(logKey) ?? EMPTY_END);

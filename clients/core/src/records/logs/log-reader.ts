@@ -11,7 +11,7 @@ import { type PlacedOffer, type Tag, tagOf } from './record-index.ts';
 import { secondBodyOf } from './second-body.ts';
 
 export interface LogReaderDeps {
-  /** The second logs come first, because they say how to read the first logs. */
+  /** The second logs come first, because their records, such as retractions and settings, affect the first logs. */
   readonly logs: readonly PoolLog[];
   readonly bodies: KeptBodies;
   /** Shows records that were read. The same record may be passed more than once. */
@@ -20,7 +20,7 @@ export interface LogReaderDeps {
 
 export class LogReader {
   readonly #deps: LogReaderDeps;
-  /** The logs in which a whiteboard record has been seen. In other logs, looking up the whiteboard tags would only cost time. */
+  /** The logs known to have whiteboard records. Only for these does `showOlder` spend an index lookup to skip them. */
   readonly #withBoard = new Set<string>();
 
   constructor(deps: LogReaderDeps) {
@@ -78,7 +78,7 @@ export class LogReader {
     return (await this.findAll(id)).find((record) => equalBytes(record.id, id));
   }
 
-  /** Returns the records that set a name or a picture, or say how to read other records. */
+  /** Returns the records with the index tag `state`: names, pictures, settings, and others that stay in force. */
   async readState(): Promise<readonly StoredRecord[]> {
     const pages: (readonly StoredRecord[])[] = [];
     for await (const [log, page] of this.#tagged('state')) pages.push(await log.readAt(page));
@@ -114,19 +114,22 @@ export class LogReader {
     }
   }
 
-  /** [FILE-26] Returns true if the offer has the `settled` tag. Deleting or moving an offer removes the tag. */
+  /**
+   * [FILE-26] Returns true if a file offer is tagged `settled`: it is old and needs no more work, so it is not read at
+   * a start. Deleting or moving the offer removes the tag.
+   */
   async isSettled(position: Position): Promise<boolean> {
     return (await this.#logOf(position[0])?.isTagged('settled', position)) === true;
   }
 
-  /** Calls `PoolLog.settle` for both kinds of logs. */
+  /** Adds or removes the `settled` tag of these file offers. */
   async settle(offers: readonly PlacedOffer[], isSettled: boolean): Promise<void> {
     await Promise.all(this.#deps.logs.map((log) => log.settle(offers, isSettled)));
   }
 
   /**
-   * Does the work that can wait until after a pool is shown, and yields after each page: shows whispers and unsettled
-   * offers, finds missing bodies, carries out retractions, and adds missing records to the index.
+   * Does the work that can wait until the pool is on the screen, and yields after each page. It shows whispers and the
+   * file offers that may still need work, finds missing bodies, carries out retractions, and completes the index.
    */
   async *readRest(): AsyncIterable<void> {
     const { logs, bodies } = this.#deps;

@@ -1,6 +1,6 @@
-// Stores what the search and the jump to a date need to know of a log, in one row for each full page of records. A
-// browser reads such a row about as fast as three records. Whoever changes or removes a record removes the row of its
-// page in the same batch, so that no copy of a deleted text remains; the next search writes the row again.
+// Stores one summary row for each full page of a log, with the texts and times needed to search and to jump to a date.
+// A browser reads such a row about as fast as three records. Code that changes or removes a record must delete its
+// page's row in the same batch, so that no copy of a deleted text remains. The next search writes the row again.
 
 import {
   decodeCbor,
@@ -20,7 +20,7 @@ import { RECORDS_PER_SUMMARY } from '../limits.ts';
 import { type Position, type StoredRecord, shownTime } from './device-log.ts';
 import { KINDS_VERSION, secondBodyOf } from './second-body.ts';
 
-/** The summary of a record that may have an entry, or that says something about another record. */
+/** The summary of a message or of a relation to a message. */
 export interface Summary {
   readonly logKey: string;
   readonly seq: number;

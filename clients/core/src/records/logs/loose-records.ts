@@ -70,8 +70,8 @@ export class LooseRecords {
   }
 
   /**
-   * Must be called after the stored logs are loaded. A log may have grown past a loose record's row, because an earlier
-   * release has run or this release was interrupted.
+   * Must be called after the stored logs are loaded, because it deletes the loose rows that a log has grown past. An
+   * earlier release or an interruption may have left such rows behind.
    */
   async load(): Promise<void> {
     const stale: string[] = [];
@@ -103,7 +103,7 @@ export class LooseRecords {
     return records.sort((a, b) => a.header.seq - b.header.seq);
   }
 
-  /** Returns all loose records that may be read before their gap has closed. */
+  /** Returns the loose records of the kinds that take effect even while earlier records are missing. */
   shown(): readonly StoredRecord[] {
     return [...this.logKeys()].flatMap((logKey) => this.of(logKey).filter(isShownLoose));
   }
@@ -127,8 +127,8 @@ export class LooseRecords {
   }
 
   /**
-   * Stores and shows the records that are valid and new, or that bring a missing body. The records must be in the order
-   * of their logs. [REC-18] With `isWitnessed`, the records lie beyond the ends of their logs, and are unconfirmed.
+   * Stores and shows the records that are valid and new, or that bring a missing body. They must be in log order.
+   * [REC-18] `isWitnessed` accepts records beyond the end of a removed author's log, and marks them as unconfirmed.
    */
   async add(beyond: readonly BeyondGap[], isWitnessed = false): Promise<LooseResult> {
     const withoutEnds = { endOf: () => undefined, mayGrow: () => true };
@@ -240,9 +240,9 @@ export class LooseRecords {
   }
 
   /**
-   * Removes the records for which `isDropped` is true, and the records that were moved. Among the records that their
-   * log's end does not vouch for, some kinds stay as unconfirmed (REC-15) unless they are disowned, because the user
-   * may have read them.
+   * Checks all loose records again. Removes those for which `isDropped` is true, those that were moved, and those that
+   * are not proven to lie before their log's end. Of the last group, some kinds stay as unconfirmed (REC-15) until a
+   * ruling disowns them, because the user may have read them.
    */
   async judge(isDropped = (_: StoredRecord) => false): Promise<void> {
     const { moved, disowns } = this.#deps;
@@ -316,7 +316,7 @@ export class LooseRecords {
     return this.#deps.writer[isDeletion ? 'erase' : 'put'](this.#keyOf(record), row);
   }
 
-  /** The rows must be erased from the store's files, because a later retraction would not reach them there. */
+  /** Wipes the rows from the store's files. A plain deletion could leave text that no later retraction removes. */
   async #erase(keys: readonly string[]): Promise<void> {
     await Promise.all(keys.map((key) => this.#deps.writer.erase(key))).catch(
       logOf(this.#deps.platform, 'records').warning('Records beyond a gap were not deleted yet.'),

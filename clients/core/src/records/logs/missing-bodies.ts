@@ -83,14 +83,17 @@ export class MissingBodies {
     return [...this.#awaited.values()].filter(([logKey]) => isCounted(logKey)).length;
   }
 
-  /** Only a new record becomes awaited, because the author of a record that is read again may already have been asked in vain. */
+  /**
+   * Notes that a record's body is missing. It also counts as awaited only if the record has just arrived. For a record
+   * read from the store, the author may already have been asked for the body without success.
+   */
   add(record: StoredRecord, isNew: boolean): void {
     if (this.#all.size >= MISSING_BODIES_MAX) return;
     const [id, position] = [toHex(record.id), positionOf(record)];
     this.#all.set(id, { id: record.id, position });
     this.#first = undefined;
     const isPrivate = this.#deps.isPrivate(record);
-    // Release 0.3.0 also saved private records as awaited, so such a wait is ended here.
+    // No device sends the bodies from other people's private chat, but release 0.3.0 saved them as awaited.
     if (isPrivate) this.#endWait(id);
     if (!isNew || !kindPropertiesOf(record.header).hasReceipts || isPrivate) return;
     this.#awaited.set(id, position);
@@ -111,8 +114,8 @@ export class MissingBodies {
   }
 
   /**
-   * Handles bodies that a device did not send. The bodies that the device wrote itself are no longer awaited, because
-   * they would otherwise block its later messages for ever.
+   * Handles bodies that a device did not send when asked. Stops awaiting those that the device wrote itself, because
+   * its later messages would otherwise never count as delivered.
    */
   giveUp(ids: readonly Bytes[], isItsLog: (logKey: string) => boolean): void {
     for (const id of ids.map(toHex)) {

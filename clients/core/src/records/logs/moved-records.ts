@@ -3,10 +3,7 @@
 import { type Bytes, type SecondBodies, toHex } from '@rockpool/protocol';
 import { deviceOf, logKeyOf, type Position, type StoredRecord } from './device-log.ts';
 
-/**
- * [REC-11] This value replaces the incarnation in a `moved` record if the records have no copies, because their bodies
- * were deleted.
- */
+/** [REC-11] The target log in a `moved` record for records that get no copies, because their bodies were deleted. */
 export const NO_LOG: Bytes = new Uint8Array(16);
 
 export class MovedRecords {

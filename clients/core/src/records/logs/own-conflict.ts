@@ -1,5 +1,5 @@
-// Compares this device's log with one of its own records that a peer has sent back. Only this device's signature is
-// evidence; a peer's claim has no effect.
+// Detects a rolled-back store, by comparing this device's log with one of its own records that a peer has sent back.
+// Only a record that this device signed is evidence; what a peer merely claims is ignored.
 
 import { type Bytes, equalBytes } from '@rockpool/protocol';
 import type { DeviceLog, StoredRecord } from './device-log.ts';

@@ -1,5 +1,5 @@
-// Writes this device's own log. A new incarnation begins when other devices have records that this device has lost, or
-// when its clock was wrong.
+// Writes this device's own log. The device begins a new log, with a new random id (its incarnation), when other devices
+// have records that it has lost, or when its clock was wrong.
 
 import { type Bytes, equalBytes } from '@rockpool/protocol';
 import { RECORDS_PER_READ } from '../limits.ts';
@@ -60,10 +60,9 @@ export class OwnLog {
   }
 
   /**
-   * [CLI-3] A record that this device signed but does not have proves that the store was rolled back. From then on this
-   * device writes to a new incarnation of its log. Records that conflict with the copies on other devices are written
-   * again in that incarnation, including records of earlier logs and of former keys. Once the former keys have expired,
-   * their signature proves nothing, because a thief may have found them.
+   * [CLI-3] If a peer sends a record that this device signed but does not have, the store was rolled back. This device
+   * then begins a new log, and moves there the records that conflict with other devices' copies. That includes records
+   * of its earlier logs and former keys. Signatures of expired former keys are ignored, because a thief may have them.
    */
   async recoverFromRollback(received: readonly ReceivedRecord[]): Promise<DeviceLog | undefined> {
     for (const record of received) {
@@ -111,7 +110,7 @@ export class OwnLog {
     return shortened;
   }
 
-  /** [REC-10] Removes this `closed` record of the former keys from its log. Returns that log. */
+  /** [REC-10] Removes the `closed` record that ended the logs of this device's former keys. Returns its log. */
   async reopen({
     logKey,
     header,
@@ -122,10 +121,9 @@ export class OwnLog {
   }
 
   /**
-   * The times in a log never go back, so after a record from a clock that was far ahead, all later records are just as
-   * far ahead. Once the clock is correct, this method therefore starts a new log, and writes the records that no other
-   * device has again in that log. The records that other devices already have stay, and are shown with the current
-   * time.
+   * Begins a new log if this device's clock was far ahead and is correct again. Times in a log never go back, so every
+   * later record in the old log would be just as far ahead. Records that no other device has are moved to the new log.
+   * The others stay, and are shown with the current time.
    */
   async replaceLogFromFuture(): Promise<boolean> {
     const nowMs = this.#deps.platform.clock.nowMs();
@@ -170,8 +168,8 @@ export class OwnLog {
     if (first !== undefined) this.#deps.onMoved(moved, first);
     const dropped = removed.filter((record) => !isCopied(record));
     if (dropped.length > 0) this.#deps.onDropped(dropped);
-    // The former rows are erased from the store's files at once, because a later deletion of the copies would not reach
-    // them.
+    // The originals are wiped from the store's files at once, because deleting a copy later would leave their text on
+    // the disk.
     await this.#stored.erase(removal);
   }
 

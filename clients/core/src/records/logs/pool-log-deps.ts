@@ -1,4 +1,4 @@
-// What PoolLog needs from its pool, and what it returns for records of a peer.
+// Defines what `PoolLog` needs from its pool, and the result of adding a peer's records.
 
 import type {
   AnyHeader,
@@ -17,12 +17,12 @@ import type { Proof } from './proofs.ts';
 import type { RecordContext } from './validate-record.ts';
 
 /**
- * Names where records come from. `unconnected` means the mailbox or a push. Only `unconnected` records may become
- * loose, and the records of a `witness`, which lie beyond the end of their log (REC-18).
+ * Says where records come from. `unconnected` is the mailbox or a push. `witness` is a peer that sends unconfirmed
+ * settings from beyond a removed author's log end (REC-18). Only records from these two sources may be stored as loose.
  */
 export type RecordSource = 'peer' | 'export' | 'unconnected' | 'witness';
 
-/** Returns true if the sender of the records speaks for the author of this log. */
+/** Returns true if the records come from the author of this log, and are not just passed on by another member. */
 export type IsFromAuthor = (logKey: string) => boolean;
 
 export interface PoolLogDeps {
@@ -44,9 +44,9 @@ export interface PoolLogDeps {
   /** Returns the member (hex id) who owns the device. */
   userOf(device: Bytes): string | undefined;
   /**
-   * Called when a new record has been verified and stored, in the order of its log unless the record is `loose`. The
-   * record is not new to the user if it comes from an export, or has `joined` its log after it was shown as a loose
-   * record.
+   * Called when a new record has been verified and stored. Calls are in log order, except for `loose` records. `joined`
+   * means that a record already shown as loose has become part of its log. Neither a `joined` record nor one from an
+   * export is new to the user.
    */
   onStored(record: StoredRecord, how?: RecordSource | 'loose' | 'joined'): void;
   /** Returns true if a ruling has declared the record, which lies beyond the end of its log, to be a thief's. */
@@ -99,7 +99,7 @@ export interface RecordsResult {
   /** True if some record can be validated only after the chains are read again. */
   readonly needsChains: boolean;
   readonly refused: readonly ErrorCode[];
-  /** The stored records that conflict with what the peer sent. Their author must be sent these records. */
+  /** The stored records that conflict with what the peer sent. Their author needs them to notice its rollback. */
   readonly contradicting: readonly StoredRecord[];
   /** Each conflict between a stored and a received record, as a proof whose signatures are not checked yet. */
   readonly conflicts: readonly Proof[];

@@ -33,7 +33,7 @@ export class PoolLog {
   readonly #received: ReceivedRecords;
   readonly #vouched: VouchedRecords;
   readonly #queue = new SerialQueue();
-  /** Further appends join the queue once this promise resolves. */
+  /** New appends wait for this promise before they join `#queue`, so that other work can run between groups of them. */
   #queued: Promise<unknown> = Promise.resolve();
   #appends = 0;
 
@@ -95,8 +95,8 @@ export class PoolLog {
   }
 
   /**
-   * Works like `read`, but skips records with the tag, and may reach further back to return as many untagged records.
-   * The first record of the result shows how far back the log has been read, and may have the tag.
+   * Works like `read`, but skips records with the tag, and may read before `from` to make up for them. The first record
+   * of the result shows how far back the log has been read, and may have the tag.
    */
   readWithout(tag: Tag, logKey: string, from: number, to: number, use: OnRecordsRead) {
     return this.#reading(async () => {
@@ -113,7 +113,7 @@ export class PoolLog {
     }, use);
   }
 
-  /** Summarizes the records before seq `to`, as far back as one read goes, and at most to seq `from`. */
+  /** Returns search summaries of the records before seq `to`: as many as one read yields, and none before `from`. */
   summarize(logKey: string, from: number, to: number): Promise<Summaries | undefined> {
     return this.#queue.run(async () => {
       const log = this.log(logKey);
@@ -169,7 +169,7 @@ export class PoolLog {
     return this.#queue.run(() => this.#stored.index.isTagged(tag, position));
   }
 
-  /** [FILE-26] Sets whether these offers are settled, and so skipped at the next start. */
+  /** [FILE-26] Sets whether these file offers are settled: they need no more work, so the next start skips them. */
   settle(offers: readonly PlacedOffer[], isSettled: boolean): Promise<void> {
     const stored = offers.filter(({ position: [key, seq] }) => seq < (this.log(key)?.length ?? 0));
     const rows = stored.flatMap((offer) => this.#stored.index.settling(offer, isSettled));
@@ -236,7 +236,7 @@ export class PoolLog {
     });
   }
 
-  /** Runs `OwnLog.moveAllAfter` for the records with these ids. */
+  /** If a restore has brought back the moved records with these ids, moves this device's records after them too. */
   moveAllAfter(ids: readonly Bytes[]): Promise<readonly DeviceLog[]> {
     return this.#queue.run(async () => {
       const found = await Promise.all(ids.map((id) => this.#stored.index.find(id)));
@@ -253,8 +253,8 @@ export class PoolLog {
   }
 
   /**
-   * Checks the records at these positions, and the record with this id and its edits. Deletes the bodies of the records
-   * for which `isDeleted` is true.
+   * Deletes the bodies of the records for which `isDeleted` is true. The candidates are the records at these positions,
+   * and the record with this id and its edits.
    */
   deleteBodies(
     positions: readonly Position[],
@@ -283,7 +283,7 @@ export class PoolLog {
     },
   );
 
-  /** Handles a cancelled retraction of the record with this id and its edits, by tagging the records that lack their bodies. */
+  /** After a retraction is cancelled, marks the bodies of the record and its edits as missing, so they are fetched. */
   restoreBodies(id: Bytes, isMissing: (record: StoredRecord) => boolean): Promise<void> {
     return this.#queue.run(async () => {
       const { index } = this.#stored;

@@ -30,7 +30,7 @@ export interface PoolLogsDeps
     Pick<EarlyRecordsDeps, 'onEarly' | 'onEarlyRemoved'>,
     Pick<KeptBodiesDeps, 'isByOwner' | 'isPrivate' | 'onAwaitedChanged'>,
     ExpiryRules {
-  /** Called when a record that no action waits for could not be stored. */
+  /** Called when a background write has failed, so that no caller gets the error. */
   onWriteFailed(cause: unknown): void;
   /**
    * Called in the same cases as `PoolLogDeps.onStored`. `wasEarly` is true if the record has already been shown as an

@@ -160,7 +160,7 @@ export class PoolLogs {
     });
   }
 
-  /** Readers forget everything after the cut in a log, so the log's loose records are shown again. */
+  /** `onCut` makes the pool forget all of a log from seq `length` on, even loose records, so these are shown again. */
   #cut(logKey: string, length: number): void {
     this.#deps.onCut(logKey, length);
     this.reader.show(this.#shownLoose().filter((record) => record.logKey === logKey));
@@ -190,7 +190,7 @@ export class PoolLogs {
     return this.#first.loose.at(position) ?? this.#second.loose.at(position);
   }
 
-  /** [REC-15] */
+  /** [REC-15] Returns true if the record lies beyond a removed author's log end, and awaits a ruling. */
   isUnconfirmed(position: Position): boolean {
     const isLoose = [this.#first, this.#second].some(({ loose }) => loose.isUnconfirmed(position));
     return isLoose || position[1] >= this.unconfirmed.from(position[0]);
@@ -240,7 +240,7 @@ export class PoolLogs {
     await this.#enforcer.hideBeyondEnds();
     const counts = ({ logKey, header }: StoredRecord) =>
       header.seq < (this.log(logKey)?.length ?? 0);
-    // The rules come first, because they say which messages are hidden.
+    // The state records come first, because the pool's settings among them say which messages are hidden.
     this.reader.show(state.filter(counts));
     this.reader.show([...this.reader.newest(), ...this.#shownLoose()]);
     // Adding an empty list moves loose records into their logs if an earlier release has closed their gap.
@@ -266,7 +266,7 @@ export class PoolLogs {
     }
   }
 
-  /** Returns true if a line should be shown for a retracted record. Expired and withheld records get no line. */
+  /** Returns true if the record is shown as a deleted message. Expired and withheld records are not shown at all. */
   showsRetraction(record: StoredRecord): boolean {
     const { isExpired, isWithheld } = this.#deps;
     return this.#bodies.isRetracted(record) && !isExpired(record) && !isWithheld(record);
@@ -286,7 +286,7 @@ export class PoolLogs {
     return this.#moved.formerId(record);
   }
 
-  /** Returns the device ids (hex) whose logs a device may repair: its present id, and the id before its last key renewal. */
+  /** Returns the ids (hex) whose records a device may move: its present id, and its id before the last key renewal. */
   idsOf(device: string): readonly string[] {
     const former = this.#deps.formerOf(device);
     return former === undefined ? [device] : [device, former];
@@ -317,13 +317,13 @@ export class PoolLogs {
     return this.ends.endOf(logKey);
   }
 
-  /** Returns how many records of a log this device passes on. */
+  /** Returns how many records of a log are confirmed and lie before its end. Only those are sent to other devices. */
   confirmedLength(logKey: string): number {
     const length = Math.min(this.log(logKey)?.length ?? 0, this.unconfirmed.from(logKey));
     return Math.min(length, this.endOf(logKey)?.count ?? length);
   }
 
-  /** Returns the ends of all logs of a device (hex id), as far as the logs currently count. */
+  /** Returns the end of each non-empty log of a device (hex id), or its stored length if the log has not ended. */
   endsOf(device: string): readonly LogEnd[] {
     return [...this.logs()].flatMap(({ key, incarnation, length, head }): LogEnd[] => {
       if (deviceOf(key) !== device) return [];
@@ -405,8 +405,8 @@ export class PoolLogs {
     // Relations may have arrived before their expired or withheld messages, so they are checked here.
     await this.expired.deleteRelationsTo([...first.stored, ...first.loose]);
     const rolledBack = [...first.rolledBack, ...second.rolledBack];
-    // After a rollback, the former keys may have closed their logs without knowing all of their records, so the closing
-    // is cancelled.
+    // If this device renewed its keys after a rollback, its `closed` record may end the old logs too early, because it
+    // had lost some of their records. That `closed` record is therefore cancelled.
     const closing = rolledBack.map(({ key }) => this.ends.closingOf(deviceOf(key))).find(Boolean);
     const isFormer = closing !== undefined && this.#deps.isFormerSelf(closing.record.header.device);
     const reopened = isFormer ? await this.#second.reopen(closing.record) : undefined;

@@ -1,5 +1,5 @@
-// [REC-13] Checks the two kinds of proof that a device has broken the rules. Both kinds consist of signed headers, so
-// everybody can check a proof, nobody can forge a proof about another device, and a proof reveals no message.
+// [REC-13] Checks proofs that a device has signed two records for one position, or a record in another device's name. A
+// proof consists of signed headers, so everybody can check it, nobody can forge it, and it reveals no message.
 
 import {
   type AnyHeader,

@@ -68,7 +68,7 @@ export class ReceivedRecords {
     const due = new Set(this.#loose.due());
     if (due.size === 0) return result;
     const joined = await this.#add([...due].map(({ wire }) => wire));
-    // The due records that are still loose contradict their log, so they are dropped.
+    // A loose record that could not be appended although its gap has closed contradicts its log, so it is dropped.
     await this.#loose.judge((record) => due.has(record));
     return { ...result, stored: [...result.stored, ...joined.stored] };
   }
@@ -81,7 +81,8 @@ export class ReceivedRecords {
     const refused: ErrorCode[] = [];
     const unknown = await this.#unknownAmong(wires, refused);
     if (from === 'unconnected') unknown.sort((a, b) => a.signed.header.seq - b.signed.header.seq);
-    // A stored record that is contradicted becomes part of a proof, so its signature is verified first.
+    // A stored record that conflicts with a received one becomes evidence against its author. It may have been stored
+    // without a check of its signature, so that is verified first.
     for (const { stored } of unknown)
       if (stored && !(await this.#vouched.verify([stored]))) return this.#add(wires, from);
     const run = isFromAuthor && (await this.#appendRun(unknown, isFromAuthor));
@@ -143,7 +144,10 @@ export class ReceivedRecords {
     };
   }
 
-  /** [CLI-40] Stores a whole run of records after verifying only the last record's signature, or stores none of the run. */
+  /**
+   * [CLI-40] Stores consecutive records of one log, all or none. Only the last signature is verified, because it covers
+   * the earlier headers through their hashes.
+   */
   async #appendRun(
     run: readonly NewRecord[],
     isFromAuthor: IsFromAuthor,
@@ -193,7 +197,7 @@ export class ReceivedRecords {
     return equalBytes(device, this.#deps.self) || this.#deps.isFormerSelf(device);
   }
 
-  /** [CLI-22] This device's own records never become loose, because what it lacks of its own logs is recovered by CLI-3. */
+  /** [CLI-22] This device's own records never become loose: the recovery from a rollback (CLI-3) restores them. */
   #mayBeLoose(
     { device, seq, poolSeq, pool }: AnyHeader,
     log: DeviceLog,
@@ -269,8 +273,8 @@ export class ReceivedRecords {
 }
 
 /**
- * Returns the time to show instead of a record's time that is far ahead. Returns undefined for other records, and
- * unless this device's clock is known to be right.
+ * Returns the current time if a record is dated far in the future, so that it is shown at its arrival instead. Returns
+ * undefined for other records, and whenever this device's clock is not known to be right.
  */
 export function arrivalOf(
   { platform, isClockRight }: Pick<PoolLogDeps, 'platform' | 'isClockRight'>,

@@ -22,7 +22,10 @@ export function relation<K extends SecondKind>(kind: K, body: SecondBodies[K]): 
   return { kind, flags: 0, body: encodeCbor(body) };
 }
 
-/** The first log's queue waits here for the second log's queue, so nothing in the second queue may wait for the first. */
+/**
+ * Returns a function that stores a record together with its relations. It makes the first log's queue wait for the
+ * second log's queue, so a task in the second queue that waits for the first would deadlock.
+ */
 export function storeInBatch(
   { relationsOf, rowsOf }: RecordBatch,
   second: PoolLog,

@@ -22,8 +22,8 @@ import { isPartOfMessage, messageOf, monthOf } from './expiring-relations.ts';
 import { KINDS_VERSION } from './second-body.ts';
 
 /**
- * A tag says why a record is read, however old it is. `board` records are read when the whiteboard is opened, `poll`
- * records when events are listed, `settled` records when all files are needed, and the others at each start.
+ * A tag marks records that must be found however old they are. `board` records are read when the whiteboard is opened,
+ * `poll` records when events are listed, `settled` records when all files are needed, and the others at each start.
  * - `state`: the record has a name, a picture, a rule, a pin or a push subscription, or changes how other records are
  * read.
  * - `file`: the record offers a file or a bundle, is a whisper, or has wrapped keys for whispers.
@@ -47,7 +47,7 @@ export interface PlacedOffer {
   readonly root: Bytes;
 }
 
-/** A short prefix of the root is enough for the tag, because a collision only costs the read of one more offer. */
+/** A short prefix of a file's root hash suffices for the tag, because a collision only costs reading one more offer. */
 const ROOT_BYTES_TAGGED = 4;
 
 export function tagOfRoot(root: Bytes): Tag {
@@ -72,8 +72,8 @@ export function tagOf({ header, wire }: StoredRecord): Tag | undefined {
 }
 
 /**
- * Resolves with true if a release up to 0.3.0 was the last to open pools with this store. Later releases index a record
- * of their own in each pool.
+ * Resolves with true if no release after 0.3.0 has opened a pool in this store. Later releases write a record in each
+ * pool, and so leave an index row with a newer version.
  */
 export async function isStoreBefore040(store: StorePort): Promise<boolean> {
   const isNewer = (await store.list('indexed2/')).some(([, row]) => {
@@ -195,8 +195,8 @@ export class RecordIndex {
   }
 
   /**
-   * Reads the positions of the records with current names, which release 0.1.0 stored. These positions are used until
-   * the index is complete.
+   * Reads the list in which release 0.1.0, which had no index, stored the positions of the current name records. The
+   * list is used until the index is complete.
    */
   async firstReleaseNames(): Promise<readonly Position[]> {
     const row = await this.#store.get(this.#keys.names);

@@ -40,7 +40,7 @@ export class RecordMover {
     this.#deps = deps;
   }
 
-  /** Writes the `moved` records by which replies to the former ids, and retractions of them, apply to the copies. */
+  /** Writes `moved` records that map the old ids to the copies, so that replies and retractions apply to the copies. */
   async write(
     records: readonly StoredRecord[],
     [log, first]: SecondBodies['moved']['to'],
@@ -50,13 +50,16 @@ export class RecordMover {
       const from = records.slice(at, at + MOVED_RECORDS_MAX).map(({ id }) => id);
       bodies.push({ v: 1, from, to: [log, first + at] });
     }
-    // The move counts before it is stored, because a peer may send the former records back meanwhile.
+    // The move is applied before it is stored, so that the originals are refused if a peer sends them back meanwhile.
     for (const body of bodies) this.#deps.bodies.addMoved(this.#deps.self, body);
     const written = await Promise.all(bodies.map((body) => this.#deps.writeMoved(body)));
     for (const { logKey } of written) this.#deps.onWritten(logKey);
   }
 
-  /** [REC-11] After a restore, this device may have moved a record a second time. It then moves one copy onto the other. */
+  /**
+   * [REC-11] After a restore, this device may have moved the same record twice, which leaves two copies. It then
+   * declares one copy as moved to the other's position, so that only one remains.
+   */
   async mergeDoubled(): Promise<void> {
     const { self } = this.#deps;
     const ownIds = this.#deps.idsOf(toHex(self));

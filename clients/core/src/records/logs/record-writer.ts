@@ -35,7 +35,7 @@ export class RecordWriter {
     this.#deps = deps;
   }
 
-  /** A name that is too long for the first log is shortened there, and follows in full in the second log. */
+  /** Appends to the first log. A name that is too long is truncated there, and written in full to the second log. */
   write<K extends RecordKind>(kind: K, body: RecordBodies[K], batch: RecordBatch = {}) {
     const name = 'name' in body && kind !== 'file' ? body.name : '';
     const short = truncate(name, kind === 'profile' ? DISPLAY_NAME_BYTES_MAX : POOL_NAME_BYTES_MAX);

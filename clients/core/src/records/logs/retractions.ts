@@ -43,8 +43,8 @@ export class Retractions {
   }
 
   /**
-   * Strips the owner's rights from a user's retraction, or removes the retraction if `isWhole` is true. Returns false
-   * if nothing changes.
+   * Removes a user's retraction if `isWhole` is true. Otherwise only takes away its owner's authority, so that it
+   * applies only if the user wrote the record. Returns false if nothing changes.
    */
   async undo(of: Bytes, user: string, isWhole: boolean): Promise<boolean> {
     const id = toHex(of);

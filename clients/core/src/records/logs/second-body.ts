@@ -25,7 +25,7 @@ export const KINDS_VERSION = versionOf(
     .sort(),
 );
 
-/** The result is far above the version numbers that earlier releases used. */
+/** Hashes the declarations into a number of at least 2^24, which is far above earlier releases' small versions. */
 function versionOf(declarations: readonly string[]): number {
   const digest = sha256Bytes(utf8(declarations.join()));
   return digest.subarray(0, 3).reduce((number, byte) => number * 256 + byte, 1);

@@ -93,14 +93,14 @@ export class StoredLogs {
     return this.read(log, from, to);
   }
 
-  /** Summarizes the records before seq `to`, as far back as one read goes, and at most to seq `from`. */
+  /** Returns search summaries of the records before seq `to`: as many as one read yields, and none before `from`. */
   async summarize(log: DeviceLog, from: number, to: number): Promise<Summaries> {
     const end = Math.min(to, log.length);
     const stored = await this.#summaries.read(log.key, from, end);
     if (stored !== undefined) return stored;
     const start = Math.max(from, pageStart(end - 1));
     const records = await this.read(log, start, end);
-    // If the store is full, the page is read again for the next search.
+    // A failed write, as in a full store, is harmless: the next search reads the page's records again.
     if (records.length === RECORDS_PER_SUMMARY) {
       await this.write([this.#summaries.rowOf(records)]).catch(
         logOf(this.#deps.platform, 'records').warning('A summary was not stored.'),
@@ -152,8 +152,8 @@ export class StoredLogs {
     await this.cut(log, length);
     this.#deps.onShortened(log);
     if (this.#indexedLength(log) <= length) return;
-    // The rows after the gap stay in the store. Building the index finds the gap again at the next start, unless the
-    // gap is filled by then.
+    // The rows after the gap stay in the store, so the log will look whole at the next start. Lowering the indexed
+    // length makes that start index the log from here, and so find the gap again if it is still there.
     this.index.lengths.set(log.key, length);
     await this.write([this.index.lengthRow(log.key, length)]).catch(
       logOf(this.#deps.platform, 'records').warning('A gap was not noted in the index.'),
@@ -172,10 +172,7 @@ export class StoredLogs {
     this.#deps.onCut(log.key, length);
   }
 
-  /**
-   * Stores records that continue their logs, in one batch with other rows. If the store refuses the batch, none of the
-   * records counts.
-   */
+  /** Appends records to their logs, in one batch with the rows in `others`. If the batch fails, no log changes. */
   async append(
     records: readonly StoredRecord[],
     others: readonly Row[] = [],
@@ -294,7 +291,7 @@ export class StoredLogs {
     return this.#deps.writer.putAll(rows);
   }
 
-  /** Writes rows like `write`, and also erases their former content, because the rows had bodies. */
+  /** Works like `write`, but also wipes the old values from the store's files, because they contain message bodies. */
   async erase(rows: readonly Row[]): Promise<void> {
     await Promise.all(new Set(rows.map(([key, value]) => this.#deps.writer.erase(key, value))));
   }

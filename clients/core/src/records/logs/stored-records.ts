@@ -92,7 +92,7 @@ export class StoredRecords {
     return [[key, encodeCbor({ v: 1, ms })]];
   }
 
-  /** Returns the incarnation that this device writes, or undefined if the device has not written yet. */
+  /** Returns the random id (incarnation) of the log that this device writes, or undefined if it has no log yet. */
   async readOwnIncarnation(): Promise<Bytes | undefined> {
     const row = await this.#store.get(this.#keys.ownLog);
     const own = row && decodeCbor(row, ownLogSchema, ROW_BYTES_MAX);
@@ -128,9 +128,9 @@ export class StoredRecords {
 }
 
 /**
- * Groups keys into store requests. Maps each prefix to its only wanted key, or to undefined if the whole prefix is to be listed.
- * A request costs a browser as much as many rows. So rows whose keys differ only in the last digit are read together, and so are
- * rows that differ in the last two digits if more than a third of them are wanted.
+ * Groups keys into few store requests, because in a browser one request costs as much as reading many rows. Keys that
+ * differ only in the last digit share a request. So do keys that differ in the last two digits, if more than a third of
+ * those rows are wanted. Maps each prefix to its only wanted key, or to undefined if the whole prefix is to be listed.
  */
 function requestsFor(keys: readonly string[]): ReadonlyMap<string, string | undefined> {
   const requests = new Map<string, string | undefined>();

@@ -23,8 +23,8 @@ interface Tail {
   readonly from: number;
   readonly isDisowned: boolean;
   /**
-   * True if the log stored here differs from the log that the end names, so its author has signed two branches. No
-   * ruling keeps the tail of such a log.
+   * True if the removal names a different last record than the one stored here at that seq, so the author has signed
+   * two branches. A ruling can never keep such a log's unconfirmed records.
    */
   readonly isForked: boolean;
   readonly hasContent: boolean;
@@ -32,7 +32,7 @@ interface Tail {
 
 export class UnconfirmedRecords {
   readonly #deps: UnconfirmedRecordsDeps;
-  /** The unconfirmed tails, by log key. */
+  /** For each log key, the unconfirmed part at the end of that log. */
   readonly #tails = new Map<string, Tail>();
   /** For each log key, the end against which the log was last checked. */
   readonly #checked = new Map<string, string>();
@@ -43,14 +43,14 @@ export class UnconfirmedRecords {
     this.#forks = new Forks(deps);
   }
 
-  /** Returns true if the branch that this log's end names is needed, from its first record on. */
+  /** Returns true if the log has forked, and its other branch must be read from the start to find the fork point. */
   seeksBranchOf(logKey: string): boolean {
     return this.#forks.isSought(logKey);
   }
 
   /**
-   * Reads received records. Resolves with true if the records confirm the beginning of a forked log, so that `update`
-   * must be called.
+   * Searches received records for the fork points of forked logs. Resolves with true if one was found. The records
+   * before it are then confirmed, so `update` must be called.
    */
   async followBranches(wires: readonly WireRecord[]): Promise<boolean> {
     const found = await this.#forks.follow(wires);
@@ -97,9 +97,9 @@ export class UnconfirmedRecords {
   }
 
   /**
-   * Returns the end before the first record that a device wrote after its removal, or undefined if there is no such
-   * record. The chain may end the logs of a lost device much later, or never, and until then other devices refuse such
-   * records.
+   * Returns a provisional end just before the first record that a device wrote after it was revoked, or undefined if
+   * there is no such record. Other devices already refuse those records, but the chain may end a lost device's logs
+   * much later, or never.
    */
   async #endInTime({ key, length, newest }: DeviceLog): Promise<End | undefined> {
     const { isTooLate, read } = this.#deps;
@@ -121,13 +121,13 @@ export class UnconfirmedRecords {
     const { key, length } = log;
     if (length < end.count) return undefined;
     const [last] = end.count === 0 ? [] : await this.#deps.read(key, end.count - 1, end.count);
-    // Only a removal can show a fork. If a `closed` record names a different history, the record's device was rolled
-    // back, and the beginning of the log is still that device's own.
+    // A mismatch is treated as a fork only if a removal set the end. A mismatch with a `closed` record means that the
+    // device was rolled back, and that it still wrote the beginning of the log itself.
     const isRemoved = this.#deps.ends.removalEndOf(key) !== undefined;
     const isForked = isRemoved && last !== undefined && !equalBytes(last.id, end.id);
     const from = isForked ? await this.#forks.sharedCount(key, end) : end.count;
     if (from === length) return undefined;
-    // The tail is set before its records are read again, so that their authors no longer count as owners.
+    // The records are marked as unconfirmed before they are read again, so that they lose an owner's authority.
     this.#tails.set(key, { from, isDisowned, isForked, hasContent: true });
     let hasContent = false;
     for (let at = from; at < length; at += RECORDS_PER_READ) {

@@ -25,7 +25,7 @@ export interface RecordContext {
    * the device.
    */
   joinedSeq(device: Bytes): number | undefined;
-  /** Returns true if a record that the device wrote at this time counts, in a log for which no end is known. */
+  /** For a log without a known end: returns true if the device was allowed to write a record at this time. */
   mayGrow(device: Bytes, timeMs: number): boolean;
   /** Returns where the log ends, or undefined while it may grow. Records beyond the end are hidden and not passed on. */
   endOf(logKey: string): End | undefined;

@@ -1,6 +1,6 @@
-// [CLI-40] Remembers which stored records were accepted only on the signature of a later record. A record's id does not
-// cover its signature, so the signatures of those records may be invalid, and another device would blame this device
-// for passing them on. Calls must not overlap.
+// [CLI-40] Tracks the stored records whose signatures are unverified, because a later record's signature covered their
+// headers. That proves their content but not their own signatures, and peers blame a device that passes on an invalid
+// signature. So the signatures are verified before the records leave this device. Calls must not overlap.
 
 import {
   decodeAnyRecord,
@@ -79,8 +79,8 @@ export class VouchedRecords {
     if (from > span.from && to < span.to) return true;
     const rest = from === span.from ? { ...span, from: to } : { ...span, to: from };
     const row = this.#set(log.key, rest);
-    // Without this row the records are merely verified again, so a single record is not worth a write, and the write is
-    // not awaited.
+    // If this row is not stored, the records are merely verified again after a restart. So the write is not awaited,
+    // and is skipped for a single record.
     if (due.length === 1 && rest.from < rest.to) return true;
     this.#stored
       .write([row])
@@ -89,8 +89,8 @@ export class VouchedRecords {
   }
 
   /**
-   * Only first logs may have unverified records, because second logs have retractions and rules, whose effects no cut
-   * could undo.
+   * Only first logs may have unverified records. Second logs have retractions and settings, whose effects could not be
+   * undone if a signature turned out to be invalid.
    */
   #allowsUnverified(logKey: string): boolean {
     return this.#deps.which === 'first' && logKey !== this.#stored.ownKey;

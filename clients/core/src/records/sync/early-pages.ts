@@ -41,7 +41,7 @@ export class EarlyPages {
     }
   }
 
-  /** Requests a page if a page is missing. Returns true if every device that has the page must answer other requests first. */
+  /** Requests the log's next missing page, if any. Returns true if all devices that have the page are too busy. */
   #mustWait(key: string): boolean {
     let isBusy = false;
     for (const sync of this.#deps.peers()) {

@@ -1,5 +1,5 @@
-// Sends one connected device the records that it lacks. The device's vectors say how much of each log it stores; later
-// records are read from the store and sent once, in pages, as the channel has space.
+// Sends one connected device the records that it lacks. The device reports how much of each log it stores, in `vector`
+// frames. The remaining records are read from the store and sent once, in pages, whenever the channel has space.
 
 import {
   type Bytes,
@@ -61,7 +61,10 @@ export class PeerSync {
   readonly #queuedLogs = new Set<string>();
   /** The logs whose loose records the peer may lack. */
   readonly #queuedLoose = new Set<string>();
-  /** The loose records that either side has sent. A record that gets its body becomes a new object, and so is sent again. */
+  /**
+   * The loose records that were sent to the peer or received from it. A record whose body arrives later is a new
+   * object, and so is sent again.
+   */
   readonly #sharedLoose = new WeakSet<StoredRecord>();
   readonly #askedBodies = new Set<string>();
   /** For each log key, the seq of the first record whose body the peer awaits. */
@@ -71,15 +74,15 @@ export class PeerSync {
   /** The pages that the peer has asked for. Each log key maps to the seq before which the page ends. */
   readonly #wantedPages = new Map<string, number>();
   readonly #wantedBodies: Bytes[] = [];
-  /** The ids (hex) of the bodies that the peer has asked for in vain. They are remembered because the peer asks only once. */
+  /** The bodies (hex ids) that the peer requested and this device lacks. The peer asks only once, so they are owed. */
   readonly #unanswered = new Set<string>();
   readonly #clock: Pick<Clock, 'after'>;
   #cancelTimeout: (() => void) | undefined;
   /** Only one frame is read from the store at a time. `again` means that more records may have become due meanwhile. */
   #state: 'idle' | 'sending' | 'again' | 'stopped' = 'idle';
   /**
-   * The ends of the frames that the peer has not confirmed yet. They are tracked because the peer may verify records
-   * more slowly than the network delivers them.
+   * For each sent frame that the peer has not acknowledged, the log and the seq after its last record. Their number is
+   * limited, because the peer may verify records more slowly than the network delivers them.
    */
   #unconfirmed: { readonly key: string; readonly next: number }[] = [];
 
@@ -109,8 +112,8 @@ export class PeerSync {
   }
 
   /**
-   * Handles a vector. An entry that repeats a length requests the records after that length again; the keys of such
-   * logs are returned.
+   * Handles the peer's report of its log lengths. By reporting a length that has not grown, the peer asks for the later
+   * records to be resent. Returns the keys of such logs.
    */
   onVector(lengths: readonly LogLength[]): readonly string[] {
     this.isReady = true;
@@ -213,7 +216,7 @@ export class PeerSync {
     if (this.#queuedLoose.size > 0) await this.#sendLoose();
   }
 
-  /** The newest page is sent first, because in a log that has ended each record vouches for its predecessor. */
+  /** Sends the newest page first, because the peer verifies an ended log's loose records backwards from its end. */
   async #sendLoose(): Promise<void> {
     for (const key of this.#queuedLoose) {
       if (!this.#hasSpace) return;
@@ -242,7 +245,7 @@ export class PeerSync {
     return firstPage([...first, ...others]);
   }
 
-  /** Returns true if so many frames are unconfirmed that no more may be sent. */
+  /** Returns true if the peer has left so many frames unacknowledged that no more may be sent. */
   #isWaiting(): boolean {
     if (this.#unconfirmed.length < FRAMES_UNCONFIRMED_MAX) return false;
     const [oldest] = this.#unconfirmed;
@@ -287,7 +290,7 @@ export class PeerSync {
     return before.map((key) => [key, this.storedLength(key)]);
   }
 
-  /** Returns these lengths of the peer's logs, each cut before the first body that the peer awaits. */
+  /** Returns how much of these logs the peer can show: each length stops at the first record whose body it awaits. */
   readable(lengths: readonly LogLength[]): readonly LogLength[] {
     if (this.#awaitedByPeer.size === 0) return lengths;
     return lengths.map(([key, length]) => [
@@ -322,7 +325,7 @@ export class PeerSync {
     this.pump();
   }
 
-  /** Must be called when these bodies may have just arrived. The bodies that the peer has asked for earlier are sent on to it. */
+  /** Must be called when these bodies may have just arrived. Forwards those that the peer has already asked for. */
   onBodiesCame(ids: readonly Bytes[]): void {
     const wanted = ids.filter((id) => this.#unanswered.delete(toHex(id)));
     if (wanted.length > 0) this.onBodiesWanted(wanted);
@@ -354,8 +357,8 @@ export class PeerSync {
   }
 
   /**
-   * [CLI-21] A record is also sent without its body if the peer awaits that body, which tells the peer that the body
-   * will not come from this device.
+   * [CLI-21] Returns true if the record is sent in reply to a request for its body. If the peer awaits a body that this
+   * device cannot send, the bare record tells it so.
    */
   #isAnswer({ logKey, header, wire }: StoredRecord): boolean {
     return wire.body !== undefined || header.seq >= (this.#awaitedByPeer.get(logKey) ?? Infinity);

@@ -1,5 +1,5 @@
-// Synchronizes records between the devices of one pool. New records are sent to all connected devices,
-// vectors report which records a device stores, and devices without a connection to the author ask a neighbour.
+// Synchronizes records between the devices of one pool. An author sends new records to all connected devices. Devices
+// report their log lengths in `vector` frames, so one that is not connected to the author can ask another peer.
 
 import {
   type Bytes,
@@ -45,7 +45,7 @@ export interface PoolSyncDeps {
   readonly log: PoolLogs;
   /** Returns the records as they are sent to a device (hex id), which may get some records without their bodies. */
   sentTo(device: string, records: readonly StoredRecord[]): Promise<readonly StoredRecord[]>;
-  /** Reads the chains again. Resolves when records can be validated again. */
+  /** Fetches new entries of the chains, so that records which depend on those entries can be validated. */
   refreshChains(): Promise<void>;
   /**
    * Returns true if the device (hex id) wrote the log, with any of its keys. If the writing device is out of use, any
@@ -56,7 +56,7 @@ export interface PoolSyncDeps {
   onStored(device: string, lengths: readonly LogLength[]): void;
   /** Called when a device (hex id) has sent records that contradict stored records, or that their author has not signed. */
   onSuspect?(device: string, result: RecordsResult): void;
-  /** Called when a page of the newest records could not be handled. Those records arrive again with the older records. */
+  /** Called when a page of early records could not be handled. The normal sync delivers those records later. */
   onFailed?(cause: unknown): void;
   /** Called when received records could not be stored. */
   onStoreFailed(): void;
@@ -101,7 +101,7 @@ export class PoolSync {
     });
   }
 
-  /** Returns the seq of the first record that a log lacks, or Infinity if the log has ended before that seq. */
+  /** Returns the next seq that this device needs of a log, or Infinity if it has all up to the log's end. */
   #neededFrom(key: string): number {
     const length = this.#deps.log.log(key)?.length ?? 0;
     const end = this.#deps.log.endOf(key)?.count ?? Number.POSITIVE_INFINITY;
@@ -249,7 +249,7 @@ export class PoolSync {
     return sync.longerLogs().filter((key) => this.#neededFrom(key) < sync.storedLength(key));
   }
 
-  /** Called when the ends of logs have changed. Tells peers the lengths that count here, and asks again for refused records. */
+  /** Called when logs' ends have changed. Sends peers the new lengths, and asks again for records that were refused. */
   onEndsChanged(): void {
     if (this.#deps.scope.isClosed) return;
     const { log: logs } = this.#deps;
@@ -268,7 +268,7 @@ export class PoolSync {
     this.onOlderRead();
   }
 
-  /** After a change of the rules, devices may send bodies that they withheld before. */
+  /** Allows asking for missing bodies again, because an owner may have opened the history that peers withheld. */
   onRulesChanged(): void {
     for (const sync of this.#peers.values()) sync.forgetAskedBodies();
   }
@@ -396,7 +396,7 @@ export class PoolSync {
     from?: PeerSync,
     isFromAuthor?: IsFromAuthor,
   ): Promise<RecordsResult> {
-    // A closed pool adds nothing, because after a key renewal another instance of the pool has opened the same rows.
+    // A closed pool must not write, because after a key renewal a new instance of the pool uses the same store rows.
     const result = await this.#add(
       this.#deps.scope.isClosed ? [] : wires,
       'unconnected',
@@ -483,7 +483,7 @@ export class PoolSync {
     this.#announcing.request();
   }
 
-  /** Requests again the records that could not be validated, by repeating the lengths of their logs. */
+  /** After a delay, reports the unchanged lengths of these records' logs, which makes the peer resend the records. */
   #requestLater(sync: PeerSync, records: readonly WireRecord[]): void {
     const entries = new Map<string, VectorEntry>();
     for (const { record } of records) {

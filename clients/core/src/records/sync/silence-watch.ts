@@ -1,5 +1,5 @@
-// [CLI-19] Notices a device that announces records and then sends none. The device is asked again. It gets a strike only after a
-// silence longer than a connection survives without answered pings, so a slow path causes no strike.
+// [CLI-19] Detects a peer that announces records and then sends none, and asks it again. A long silence is a strike
+// against the peer's score. That takes longer than the ping timeout, so a slow connection causes no strike.
 
 import type { VectorEntry } from '@rockpool/protocol';
 import type { Clock } from '../../base/ports.ts';

@@ -49,7 +49,8 @@ export class WantedLogs {
   }
 
   /**
-   * Prefers the device that was asked before, which may still be sending, and then the author, which sends new records unasked.
+   * Chooses the device to ask. The device that was asked last is preferred, because it may still be sending. The log's
+   * author comes next, because it sends its new records anyway.
    */
   #sourceOf(key: string, length: number, before: PeerSync | undefined): PeerSync | undefined {
     const untried = [...this.#deps.peers()].filter(({ wantedAt }) => wantedAt.get(key) !== length);

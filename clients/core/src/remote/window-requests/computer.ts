@@ -25,7 +25,7 @@ export interface TransferLimitsView {
   /** The limits are in bytes per second, and 0 means no limit. */
   readonly up: number;
   readonly down: number;
-  /** The start and the end of the hours for the limits, in minutes after local midnight. */
+  /** The start and end of the daily period in which the limits apply, in minutes after local midnight. */
   readonly hours: readonly [number, number];
   readonly pauseMetered: 0 | 1;
   readonly pauseBattery: 0 | 1;
@@ -58,8 +58,8 @@ export interface NearbyQuestion {
 
 interface NearbyHandOver {
   /**
-   * Resolves to the user's answer. A receiver is first shown the digits alone, and the answer to that first question
-   * does not count.
+   * Resolves to the user's answer. On the receiving side it is called twice: first without `offer`, only to show the
+   * digits, and then with `offer`. Only the second answer is used.
    */
   confirm(question: NearbyQuestion): unknown;
   readonly onProgress: OnProgress;

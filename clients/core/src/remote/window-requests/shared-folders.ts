@@ -30,8 +30,8 @@ export interface FolderSummary {
   readonly poolId: string;
   readonly state: FolderState;
   /**
-   * The state that is shown. The first three values stand for an idle folder with `unsent` changes. `unchecked` means
-   * that the folder's backup does not answer.
+   * The state to show. An idle folder with changes in the `unsent` field is `sending`, `unsent` or `notBackedUp`.
+   * `unchecked` means that the folder's backup does not answer.
    */
   readonly overall: 'sending' | 'unsent' | 'notBackedUp' | 'unchecked' | FolderState;
   readonly unsent?: {
@@ -45,7 +45,7 @@ export interface FolderSummary {
   /** The names of the members who may write, omitted if all members may. A former member has an empty name. */
   readonly writers?: readonly string[];
   readonly isBackedUp?: true;
-  /** The folder's state on this device, omitted for a folder that is only offered. */
+  /** The folder's state on this device. Omitted if this device has not joined the folder. */
   readonly here?: FolderHere;
 }
 
@@ -55,7 +55,7 @@ export interface FolderHere {
   readonly isReadOnly: boolean;
   readonly files: number;
   readonly bytes: number;
-  /** `neededFiles` and `neededBytes` count what is still to be fetched. Both are 0 on an on-demand device. */
+  /** `neededFiles` and `neededBytes` count what is still to be fetched. Both are 0 if files are fetched on demand. */
   readonly neededFiles: number;
   readonly neededBytes: number;
   /** The part of `neededBytes` that has already arrived for unfinished files. */
@@ -67,23 +67,24 @@ export interface FolderHere {
   readonly revision: number;
   readonly question?: FolderQuestion;
   /**
-   * Says who decides whether the pool backup keeps the folder. `asked` means that this user decides, and has not done
-   * so yet. The field is omitted if the pool has no backup, and for a member who only reads.
+   * Whether this user may choose if the pool backup keeps the folder. `theirs`: the user may. `notTheirs`: the user may
+   * not. `asked`: the user shared the folder, and nobody has chosen yet. Omitted if the pool has no backup, and for a
+   * member who only reads.
    */
   readonly backupChoice?: 'asked' | 'theirs' | 'notTheirs';
   /** The reason for the state `failed`. */
   readonly failure?: string;
   readonly needsUpdate?: true;
   readonly needsWriter?: true;
-  /** Set if a device has sent changes that the mailbox lacks, and that device is off. */
+  /** Set if some changes are missing from the mailbox, and can only come from a device that is offline. */
   readonly needsSender?: true;
   /** Set if always-on devices keep a copy of the folder. */
   readonly isKept?: true;
   /** Set if another program syncs the directory too. */
   readonly hasOtherTool?: true;
   /**
-   * Set if another device has loosened the rules in these `.gitignore` files. Confirming the change would share the
-   * paths in `withheld`.
+   * Set if another device has changed these `.gitignore` files so that they ignore less. The paths in `withheld` are
+   * shared only if the user confirms the change.
    */
   readonly loosened?: { readonly files: SomePaths; readonly withheld: SomePaths };
 }
@@ -100,7 +101,7 @@ export interface FolderDetails {
    * has the first few names.
    */
   readonly heldBack: { readonly files: number; readonly names: readonly string[] };
-  /** The losses of files that were sent to other devices before the folder paused itself. */
+  /** The deleted or overwritten files that had already been synced to other devices when the folder paused itself. */
   readonly toldBefore?: { readonly files: number; readonly sinceMs: number };
   /** `lostFiles` counts the files that were dropped from the bin early, for lack of space. */
   readonly bin: { readonly bytesMax: number; readonly bytes: number; readonly lostFiles: number };
@@ -234,13 +235,13 @@ export interface FolderRequests extends ListRequests {
   };
   /**
    * Returns the folders with changes that would stay unsent if the agent stopped at once. With `waits`, the agent first
-   * sends for a few seconds.
+   * spends a few seconds trying to send them.
    */
   unsentFolders(input: { readonly waits: boolean }): readonly FolderSummary[];
   folderDetails(input: Of): FolderDetails;
   /**
-   * Returns where a folder of this name would lie, and how many files are there. `hasMore` means that the counting
-   * stopped early.
+   * Returns the directory that a folder of this name would use, and how many files it already has. `hasMore` means that
+   * the counting stopped early.
    */
   folderPlace(input: FolderPlace & { readonly name: string; readonly obeysGitignore?: boolean }): {
     readonly directory: string;
@@ -269,8 +270,8 @@ export interface FolderRequests extends ListRequests {
     >,
   ): void;
   /**
-   * Returns what a folder that is only offered contains. `content` is omitted until a connected computer has listed all
-   * of the content.
+   * Returns the content of a folder that this device has not joined. `content` is omitted until a connected computer
+   * has listed all of it.
    */
   previewFolder(input: Of): {
     readonly content?: FolderSize & {
@@ -292,8 +293,8 @@ export interface FolderRequests extends ListRequests {
   setFolderKept(input: Of<{ readonly isKept: boolean }>): void;
   setFolderBackedUp(input: Of<{ readonly isBackedUp: boolean }>): void;
   /**
-   * Returns the size of a joined `folder` or a chosen directory, and the space in the pool backup. `fit` is omitted if
-   * the servers do not report that space.
+   * Returns the size of a joined `folder` or a chosen directory (`bytes`), and the free space in the pool backup
+   * (`roomBytes`). `fit` is omitted if the servers do not report their free space.
    */
   backupFit(input: {
     readonly poolId: string;
@@ -305,8 +306,8 @@ export interface FolderRequests extends ListRequests {
   };
   pauseFolder(input: Of<{ readonly isPaused: boolean }>): void;
   /**
-   * Answers the folder's question: `fetch` brings back what this disk has lost, and `send` accepts the losses. The
-   * request fails if the folder has a different question by then.
+   * Resumes a folder that has stopped to ask its user, as after many files have vanished. `fetch` brings back what this
+   * disk has lost, and `send` syncs the loss to the other devices. Fails if the folder's `question` has changed since.
    */
   answerFolder(
     input: Of<{ readonly question: FolderQuestion; readonly how: 'fetch' | 'send' }>,

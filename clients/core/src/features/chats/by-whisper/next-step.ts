@@ -1,4 +1,4 @@
-// [CHAT-4] Decides what a device does automatically for a whisper-based chat whose partner is not in the chat's pool.
+// [CHAT-4] If both people have started a chat by whisper, each in a pool of their own, decides who joins the other.
 
 import type { Chat } from '../chat-list.ts';
 import type { Invite } from '../invites.ts';

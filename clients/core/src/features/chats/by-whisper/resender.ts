@@ -1,5 +1,6 @@
-// [CHAT-6] Copies this device's whispers into the chat's own pool once either person is out of the pool that stores
-// them. The whispers would otherwise reach neither that person nor the devices that they add later.
+// [CHAT-6] A chat's first messages may be whispers in a pool that both people share. Once either person is out of that
+// pool, this device copies its whispers into the chat's own pool. Otherwise that person, and the devices that they add
+// later, would not get them.
 
 import { SerialQueue } from '@rockpool/async/serial-queue';
 import { logOf } from '../../../base/log.ts';
@@ -53,8 +54,8 @@ export class Resender {
   }
 
   /**
-   * The copies are written before the records that link them to their whispers, because showing a message twice is
-   * better than hiding it.
+   * Writes the copies first, and then the records that hide the original whispers. If the device stops in between, a
+   * message is shown twice instead of not at all.
    */
   async #resend({ main }: OpenChat, whispers: readonly Message[]): Promise<void> {
     const { id } = main.openPool;

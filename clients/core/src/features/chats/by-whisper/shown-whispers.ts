@@ -9,8 +9,8 @@ export class ShownWhispers {
   readonly #changed = { chat: new WeakMap<Entry, Entry>(), pool: new WeakMap<Entry, Entry>() };
 
   /**
-   * A message replies to the invite only to show that it belongs to the chat, so the invite is not quoted, even once it
-   * has expired.
+   * A chat's whisper is sent as a reply to the invite only to mark it as part of the chat. So that quote is removed,
+   * also if the invite's whisper has expired.
    */
   shown<E extends Entry>(entry: E, threads: readonly Thread[], where: 'chat' | 'pool'): E {
     if (!isTextOrFile(entry) || entry.whisperTo === undefined) return entry;

@@ -44,15 +44,15 @@ export async function asWhisper(
     if (!invited.ok && invite === undefined) return invited;
     if (invited.ok) invite = invited.value.entryId;
   }
-  // The invite that the partner used cannot be found if its whisper has expired or was sent in another pool.
+  // A whisper must reply to an invite. There is none if the invite's whisper has expired or was sent in another pool.
   if (invite === undefined) return undefined;
   const options = { whisperTo: userId, replyTo: answered ?? invite };
   return succeeded({ poolId: shared.id, options });
 }
 
 /**
- * [CHAT-6] Returns the chat's whispers in a pool until this device has a copy of each. Whole threads are returned,
- * because only a complete thread shows which whispers belong to it.
+ * [CHAT-6] Returns the whispers in `poolId` that the chat still needs, because not all have a copy in the chat's own
+ * pool yet. Whole threads are returned, because only the chain of replies shows that a whisper belongs to the chat.
  */
 export function uncopiedIn(
   { openPools }: FeatureContext,

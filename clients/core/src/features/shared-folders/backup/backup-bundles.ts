@@ -1,5 +1,5 @@
-// [FOLD-24] Tracks the bundles that one pool's records name in the pool backup, and gives the pool's folders the state
-// of that backup.
+// [FOLD-24] Tracks the bundles of a pool's shared folders in the pool backup, and reports that backup's state. Each
+// bundle is a stream on the server, plus a record in the pool that has the stream's name and secret.
 
 import { BLOCK_BYTES, type Bytes, concatBytes, equalBytes, toHex } from '@rockpool/protocol';
 import { type Range, rangesWithout } from '@rockpool/protocol/mailbox';
@@ -29,7 +29,9 @@ const SECRET_BYTES = 32;
 export interface BackupBundle extends EncryptedBundle {
   /** The id that the bundle's record would have as a timeline entry. */
   readonly id: string;
-  /** The id of the bundle's stream. A record that was moved (REC-11) names the same stream as its copy. */
+  /**
+   * The id of the bundle's stream. Two records share it if one was written again in a new log after a fork (REC-11).
+   */
   readonly key: string;
   /** `folder` and `device` are ids in hex. */
   readonly folder: string;
@@ -50,8 +52,8 @@ export class BackupBundles implements RecordReader {
   /** The map's keys are the bundles' `id` values. */
   readonly #known = new Map<string, BackupBundle>();
   /**
-   * The set has the bundles that were known when the last listing began. Only these bundles count as lost if the
-   * listing omits them.
+   * These bundles were known when the last request for the backup's listing began. Only they count as lost if the
+   * listing lacks them, because others may have been uploaded since.
    */
   #knownAtLastListing = new WeakSet<BackupBundle>();
   readonly #sought = new WeakSet<BackupBundle>();
@@ -83,7 +85,7 @@ export class BackupBundles implements RecordReader {
     return ['full', 'atLimit'].includes(this.#backup.backupSync.error ?? '');
   }
 
-  /** Returns whether this device has all records that wait on the servers, and therefore knows all bundles. */
+  /** Returns whether this device has fetched all records from the mailbox and the backup, and so knows all bundles. */
   get isRead(): boolean {
     const openPool = this.#openPool;
     return (
@@ -93,14 +95,14 @@ export class BackupBundles implements RecordReader {
     );
   }
 
-  /** Returns whether the backup's records have been listed, which `isNamed` depends on. */
+  /** Returns whether this device has fetched the list of records in the backup. Until then, `isNamed` is false. */
   get hasListedRecords(): boolean {
     return this.#backup.components.namespace.cursor !== undefined;
   }
 
   /**
-   * Returns the maximum size of a bundle. One block is subtracted because the last item of a bundle's head is only
-   * partly filled.
+   * Returns the maximum size of a bundle. It is one block below the server's limit, because the bundle's manifest and
+   * its files are stored in separate blocks, which wastes up to one.
    */
   get bytesMax(): number {
     const { offer } = this.#backup.components.service;
@@ -138,8 +140,7 @@ export class BackupBundles implements RecordReader {
   }
 
   /**
-   * Returns the bundles, oldest first. [REC-16] A removed device's bundle counts only if its record lies before the
-   * confirmed end of the device's log.
+   * Returns the bundles, oldest first. [REC-16] A removed device's bundle is left out while its record is unconfirmed.
    */
   all(folder?: string): readonly BackupBundle[] {
     const found = [...this.#known.values()].filter(
@@ -153,9 +154,9 @@ export class BackupBundles implements RecordReader {
   }
 
   /**
-   * [FOLD-24] Returns the accounts that have a listed bundle whose record is in a log that has not arrived yet. Only
-   * that record says which folder the bundle belongs to. A stream without a record proves nothing by itself, because
-   * its upload may have been interrupted.
+   * [FOLD-24] Returns the accounts that have uploaded a bundle whose record has yet to arrive, without which its folder
+   * is unknown. A stream without a record may also be an interrupted upload, so it counts only while part of the
+   * uploader's log is missing here.
    */
   awaitedAccounts(): readonly Bytes[] {
     const [{ logs, members, deps }, { components, backupSync }] = [this.#openPool, this.#backup];
@@ -195,9 +196,9 @@ export class BackupBundles implements RecordReader {
   }
 
   /**
-   * [FOLD-25] Returns whether the backup keeps the bundle's record, without which a new device would not find the
-   * bundle. The log's earlier records must be there too, because a removal ends a log at its first gap. A retention
-   * limit deletes whole items and spares only the `headers` layer.
+   * [FOLD-25] Returns whether the backup has the bundle's record, without which a new device would not find the bundle.
+   * It must have the log's earlier records too, because removing a device ends its log at the first gap. If messages
+   * expire in this pool, only the backup's `headers` layer counts, because the other layers are deleted in time.
    */
   isNamed({ id }: BackupBundle): boolean {
     const [[log, seq], { logs, rules }] = [recordPlace(id), this.#openPool];
@@ -211,8 +212,8 @@ export class BackupBundles implements RecordReader {
   }
 
   /**
-   * Lists the backup's records again soon. Listings are infrequent, so a record that came directly from its author
-   * would otherwise seem to be missing from the backup for some seconds.
+   * Fetches the list of the backup's records again soon. That list is rarely refreshed, so a record that came straight
+   * from its author would otherwise seem to be missing from the backup for some seconds.
    */
   listRecords(bundles: readonly BackupBundle[]): void {
     const fresh = bundles.filter((it) => !this.isOwn(it) && !this.#sought.has(it));
@@ -260,7 +261,7 @@ export class BackupBundles implements RecordReader {
     this.#begun.delete(toHex(name));
   }
 
-  /** The record is written last, so a record never names an incomplete bundle. */
+  /** Uploads the bundle and only then writes its record, so that no record refers to an incomplete bundle. */
   async send(folder: string, upload: Upload, file: ReturnType<typeof packBundle>): Promise<void> {
     const { self, deps } = this.#openPool;
     const named = { ...upload, head: file.head.length, size: file.size };
@@ -283,8 +284,8 @@ export class BackupBundles implements RecordReader {
   }
 
   /**
-   * Deletes this device's streams that no record names. Such a stream remains after an interrupted upload, or after an
-   * `undo` has restored it.
+   * Deletes this device's streams that no record refers to. They are left by an interrupted upload, or restored by an
+   * `undo` request to the backup.
    */
   async dropUnfinished(): Promise<void> {
     if (!this.isRead || this.#backup.components.fetcher.hasGap) return;
@@ -299,7 +300,7 @@ export class BackupBundles implements RecordReader {
     if (unfinished.length > 0) await namespace.dropStreams(unfinished);
   }
 
-  /** This method is called whenever the pool may have changed. */
+  /** Deletes the bundles that `#expiredBundles` finds. Called whenever the pool may have changed. */
   check(): void {
     if (!this.#ending.isPending && this.#ended().length > 0) void this.#ending.run();
   }
@@ -308,7 +309,7 @@ export class BackupBundles implements RecordReader {
     return this.#openPool.self.device.subarray(0, DEVICE_BYTES);
   }
 
-  /** [FOLD-23] */
+  /** [FOLD-23] Returns the bundles to delete because their folder's backup was turned off over `endedMs` ago. */
   #ended(): readonly BackupBundle[] {
     if (this.#known.size === 0 || !this.isReachable || !this.isRead || !this.#records.mayWrite)
       return [];

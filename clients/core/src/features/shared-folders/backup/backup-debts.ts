@@ -1,5 +1,5 @@
-// [FOLD-25] Computes which batches and files of a local folder copy the backup lacks, and which of them go into the
-// next bundle. Only the backup's listing counts as proof of an upload.
+// [FOLD-25] Computes which batches of changes and which files of a local folder the backup lacks, and which of them go
+// into the next bundle. A bundle counts as uploaded only once the server lists it.
 
 import type { Bytes } from '@rockpool/protocol';
 import { BUNDLE_BATCHES_MAX } from '@rockpool/protocol/limits';
@@ -20,7 +20,7 @@ export class BackupDebts {
   readonly #stored: StoredFolder;
   readonly #copy: Copy;
   readonly #lacked: MatchingPaths;
-  /** The keys of the bundles against which `#lacked` was last computed. */
+  /** The keys of the bundles that the backup had when `#lacked` was last computed. */
   #compared: readonly string[] = [];
   readonly #known = new WeakMap<object, { revision: string; debts: ReadonlyMap<string, Debt> }>();
 
@@ -36,7 +36,9 @@ export class BackupDebts {
     return this.#against(this.#stored.items());
   }
 
-  /** Returns the result of `owed`, plus the uploaded items that a new device would not find yet. */
+  /**
+   * Like `owed`, but includes uploaded bundles whose records the backup lacks, since a new device cannot find those.
+   */
   unsafe(): ReadonlyMap<string, Debt> {
     const unnamed = this.unnamed();
     if (unnamed.length === 0) return this.owed();
@@ -66,8 +68,8 @@ export class BackupDebts {
   }
 
   /**
-   * Selects the content of the next bundle. A batch is packed only after all its uploadable files, so that the backup
-   * never names a file that is still to come.
+   * Selects the content of the next bundle. A batch is packed only after all its uploadable files, so that no reader
+   * sees a file whose content has yet to be uploaded.
    */
   pack(ids: readonly string[], usualBytes: number) {
     const [batches, files, owed] = [[] as Bytes[], new Map<string, number>(), this.owed()];

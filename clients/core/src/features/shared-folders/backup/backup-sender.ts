@@ -60,7 +60,7 @@ export class BackupSender {
     return this.#deps.openPool.scope.nowMs() < this.#fullUntilMs || this.#deps.backup.isFull;
   }
 
-  /** Sends one bundle, and returns false if none is due. The backup is listed first, because other devices may have filled it. */
+  /** Uploads one bundle, or returns false if none is due. `list` first fetches what other devices have uploaded. */
   async sendDue(list: () => Promise<void>): Promise<boolean> {
     const { debts } = this;
     const due = () => this.#copy.due(debts.sendable());
@@ -78,7 +78,10 @@ export class BackupSender {
     return this.#send();
   }
 
-  /** Resolves with true if anything in the backup was changed. `isShort` means that the backup lacks space for some upload. */
+  /**
+   * Deletes unneeded bundles and repacks partly obsolete ones. Resolves with true if that changed the backup. `isShort`
+   * means that the backup is short of space.
+   */
   async tidy(isShort: boolean, list: () => Promise<void>): Promise<boolean> {
     const [{ backup, openPool }, stored] = [this.#deps, this.#stored];
     const small = () => stored.listed().filter((it) => it.size < IN_BACKUP.smallBytes).length;
@@ -125,8 +128,8 @@ export class BackupSender {
   }
 
   /**
-   * Returns the lost bundles whose needed items are all in other bundles. The remaining lost bundles are kept, because
-   * they may come back.
+   * Returns the bundles that the server has lost and whose needed content is all in other bundles. The records of other
+   * lost bundles must stay, because those bundles may reappear.
    */
   #replacedLost(): readonly BackupBundle[] {
     const [{ backup }, stored] = [this.#deps, this.#stored];
@@ -144,8 +147,8 @@ export class BackupSender {
   }
 
   /**
-   * Stores the state of a large upload. A laptop on a slow line would never finish a film if every restart began the
-   * upload again.
+   * Stores the state of a large upload, so that it resumes after a restart. Otherwise a laptop on a slow connection
+   * might never finish uploading a film.
    */
   #remember(): void {
     if (this.#begun === undefined) return;

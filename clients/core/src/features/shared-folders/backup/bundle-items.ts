@@ -23,7 +23,7 @@ export class BundleItems {
     this.#places.set(item, { bundle, size, offset, next: this.#places.get(item) });
   }
 
-  /** The place that was added last comes first. */
+  /** Returns the item's location in each bundle that contains it, the most recently added first. */
   placesOf(item: string): Place[] {
     const places = [];
     for (let at = this.#places.get(item); at; at = at.next) places.push(at);

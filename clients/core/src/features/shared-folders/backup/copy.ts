@@ -20,7 +20,10 @@ export interface Copy {
   readonly definition: FolderDefinition;
   readonly topic: Parameters<typeof acceptedChanges>[0];
   readonly index: FolderIndex;
-  /** Stores the heads of the bundles whose batches the copy has applied. A head must not become durable before its batches. */
+  /**
+   * Stores the manifest (`head`) of each bundle that this device has applied. A stored head marks its bundle as read,
+   * so it must not reach the disk before the bundle's batches do.
+   */
   readonly heads: {
     list(): Promise<Iterable<readonly [key: string, head: Bytes]>>;
     put(key: string, head: Bytes | undefined): void;
@@ -35,7 +38,7 @@ export interface Copy {
   has(item: string): boolean;
   batch(id: string): Bytes | undefined;
   readonly get: BundleContent['get'];
-  /** Returns the given batches that are due for upload, oldest first. The copy calls `check` when further batches become due. */
+  /** Returns those of `ids` that are due for upload, oldest first. Call `FolderBackup.check` when more become due. */
   due(ids: ReadonlySet<string>): readonly string[];
   /** `isFull` is true if more is due than fits into the bundle being sent. */
   onSending?(isFull: boolean): void;

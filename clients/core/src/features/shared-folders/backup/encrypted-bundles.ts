@@ -1,5 +1,5 @@
 // [FOLD-24] Uploads, reads and deletes the streams of bundles in one pool's backup. Each bundle is encrypted with its
-// own secret, so that a member from whom the history is hidden can read it too.
+// own secret, so that new members can read it even if they get no keys to the pool's earlier messages.
 
 import { BLOCK_BYTES, type Bytes, concatBytes } from '@rockpool/protocol';
 import { MAILBOX_SLICES_MAX } from '@rockpool/protocol/limits';
@@ -17,8 +17,8 @@ export interface EncryptedBundle {
   readonly name: Bytes;
   readonly secret: Bytes;
   /**
-   * The number of bytes before the files. The head is stored in separate items, so that listing a folder downloads no
-   * file content.
+   * The size in bytes of the manifest, which precedes the files. It is stored in blocks of its own, so that listing a
+   * folder downloads no file content.
    */
   readonly head: number;
   readonly size: number;
@@ -32,7 +32,7 @@ interface Wanted extends Slice {
 }
 
 const READS_AT_ONCE = 3;
-/** Items are cached because neighbouring files share them. */
+/** Downloaded blocks (items) are cached, because one block may contain several small files. */
 const CACHED_ITEMS = 32;
 /** A read that hits the rate limit waits this long before each retry. */
 const READ_PAUSES_MS = [500, 2_000];

@@ -12,8 +12,8 @@ import { StoredFolder } from './stored-folder.ts';
 
 export interface FolderBackupState {
   /**
-   * Says whether the local copy has all changes that are in the backup. `missing` means that some changes are lost from
-   * the backup or cannot be read yet, and may still arrive.
+   * `done`: the local copy has all changes that are in the backup. `coming`: the backup has not been read yet.
+   * `missing`: some changes are lost from the backup or cannot be read, but may still arrive.
    */
   readonly reading: 'done' | 'coming' | 'missing';
   /** `files` and `bytes` count the changed paths and the content that the local copy has and the backup lacks. */
@@ -33,11 +33,13 @@ export class FolderBackup {
   readonly #tasks: Readonly<Record<Work, Task>>;
   /** Keeps the cause of each task's last failure. A failed task retries by itself. */
   readonly #failing = new Map<Work, unknown>();
-  /** The time is undefined until the first listing after the backup became reachable. */
+  /**
+   * When to fetch the list of the backup's bundles again. Undefined if not fetched since the backup became reachable.
+   */
   #nextListingMs: number | undefined;
   #isClosed = false;
   #unnamedSinceMs: number | undefined;
-  /** Encodes the parts of the state that change without an upload or a listing, as last reported to the copy. */
+  /** Whether the backup lacked records or space at the last `#write`. A change in either is reported to `#copy`. */
   #lastReportedState = '';
 
   constructor(deps: BackupDeps, copy: Copy) {
@@ -82,7 +84,7 @@ export class FolderBackup {
     };
   }
 
-  /** Returns whether the backup has bundles that a new device would not find yet. */
+  /** Returns whether the backup has bundles without their records, which a new device needs in order to find them. */
   get hasUnnamed(): boolean {
     return this.#sender.debts.unnamed().length > 0;
   }
@@ -98,8 +100,8 @@ export class FolderBackup {
   }
 
   /**
-   * Returns a test for whether the backup has a batch with its content, or soon will. No other bundle needs to carry
-   * such a batch.
+   * Returns a test for whether the backup has a batch of changes and its files, or soon will. Such a batch need not
+   * also be sent through the mailbox.
    */
   covers(): (batch: string) => boolean {
     if (!this.isOn) return () => false;
@@ -111,7 +113,7 @@ export class FolderBackup {
     };
   }
 
-  /** This method is called whenever the copy or the pool may have changed. */
+  /** Starts any reading or uploading that is due. Called whenever the local folder or the pool may have changed. */
   check(): void {
     for (const work of this.isOn ? (['read', 'write'] as const) : [])
       if (!this.#failing.has(work)) void this.#tasks[work].run();
@@ -128,7 +130,7 @@ export class FolderBackup {
     if (!this.#deps.backup.isOn) return undefined;
     try {
       const content = await this.stored.get(hash, part);
-      // A new listing tells a computer what to upload again.
+      // The backup should have had this content. Listing it again reveals what was lost, so that it can be re-uploaded.
       if (content === undefined && this.stored.items().has(hash))
         this.#listWithin(IN_BACKUP.soonMs);
       return content;
@@ -155,7 +157,7 @@ export class FolderBackup {
     return this.#deps.backup.isReachable && ![...this.#failing.values()].some(isDown);
   }
 
-  /** Returns whether the backup has been listed, and a read was attempted for every bundle that the pool's records name. */
+  /** Returns whether this device has listed the backup, and has read or tried to read every bundle of the folder. */
   get #knowsAll(): boolean {
     const isListed = this.#nextListingMs !== undefined && this.#deps.backup.isRead;
     return isListed && this.stored.unread().every((it) => this.stored.hasFailed(it));
@@ -204,7 +206,7 @@ export class FolderBackup {
     const hasNew = stored.unread().some((it) => !stored.hasFailed(it));
     if (hasNew || openPool.scope.nowMs() >= (this.#nextListingMs ?? 0)) {
       await Promise.all([stored.read(), this.#list()]);
-      // An unread bundle is retried, because a batch may be waiting for its author's chain.
+      // An unread bundle is retried, because its batches can be verified only once their author's chain has arrived.
       if (stored.unread().some((it) => !stored.isLost(it))) this.#listWithin(IN_BACKUP.pauseMs);
       this.#copy.onChanged(true);
       void this.#tasks.write.run();
@@ -224,13 +226,13 @@ export class FolderBackup {
     while (may('send') && (await sender.sendDue(this.#list))) this.#copy.onChanged(false);
     const isShort = may('send') && this.state()?.error === 'noRoom';
     if (may('tidy') && (await sender.tidy(isShort, this.#list))) void write.run();
-    // Only a new listing reveals that the backup has space again, or that the records have arrived.
+    // The backup is polled to learn when it has space again, or has received the missing records of its bundles.
     if (isShort) this.#listWithin(IN_BACKUP.pauseMs);
     const unnamed = sender.debts.unnamed();
     const isUnnamed = unnamed.length > 0;
     this.#deps.backup.listRecords(unnamed);
-    // The polling slows down over time, because a member from whom the history is hidden may not see other members'
-    // records for a day.
+    // The polling for missing records slows down over time, because it can last a day: a new member who gets no history
+    // may not see other members' records in the backup for that long.
     this.#unnamedSinceMs = isUnnamed ? (this.#unnamedSinceMs ?? scope.nowMs()) : undefined;
     const pauseMs = (scope.nowMs() - (this.#unnamedSinceMs ?? 0)) / 4;
     if (isUnnamed && !sender.isRefused)

@@ -19,12 +19,12 @@ import type { Copy } from './copy.ts';
 /** Limits the number and the total size of the manifests that are read at once. */
 const HEADS_AT_ONCE = { count: 256, bytes: 4 * 2 ** 20 };
 
-/** This key in the store of heads is reserved for the long upload that is in progress. */
+/** The state of a large upload in progress is stored under this key, among the bundles' manifests in `Copy.heads`. */
 export const BEGUN_ROW = 'begun';
 
 export class StoredFolder {
   isLoaded = false;
-  /** The value of BEGUN_ROW at the time when the folder was opened. */
+  /** The stored state of an upload that the previous run left unfinished. */
   begunRow: Bytes | undefined;
   readonly #openPool: OpenPool;
   readonly #bundles: BackupBundles;
@@ -34,7 +34,7 @@ export class StoredFolder {
   readonly #places = new BundleItems();
   readonly #outranked: MatchingPaths;
   readonly #loads = new SerialQueue();
-  /** Keeps the locally stored heads until their bundles are known. */
+  /** The locally stored manifests whose bundles' records have not been read yet, by bundle key. */
   #rows: Map<string, Bytes> | undefined;
   /** The set has the keys of the bundles whose download failed, or whose batches cannot be accepted yet. */
   readonly #failed = new Set<string>();
@@ -53,7 +53,7 @@ export class StoredFolder {
     return this.#bundles.all(this.#copy.id).filter(({ account }) => this.#isWriter(account));
   }
 
-  /** Returns whether a writer's log, which may name further bundles, has yet to arrive. */
+  /** Returns whether records from one of the folder's writers, which may announce more bundles, have yet to arrive. */
   get awaitsLog(): boolean {
     return this.#bundles.awaitedAccounts().some((it) => this.#isWriter(it));
   }
@@ -84,7 +84,9 @@ export class StoredFolder {
     return this.#failed.has(key);
   }
 
-  /** Returns the items of the listed bundles. The same object is returned as long as the bundles are the same. */
+  /**
+   * Returns the batches and file contents that the backup has. The object is reused while the bundles stay the same.
+   */
   items(except: readonly BackupBundle[] = []): Items {
     const listed = this.listed().filter((it) => !except.includes(it));
     const keys = listed.map(({ key }) => key).join();
@@ -110,7 +112,7 @@ export class StoredFolder {
     return undefined;
   }
 
-  /** Loads the locally stored heads, and deletes the heads of bundles that no longer exist. Neither step needs a server. */
+  /** Loads the locally stored manifests, and deletes those of bundles that no longer exist. This works offline. */
   load(): Promise<void> {
     return this.#loads.run(() => this.#load());
   }
@@ -138,7 +140,7 @@ export class StoredFolder {
     }
   }
 
-  /** Downloads the heads of the unread bundles, newest first. */
+  /** Downloads the manifests (heads) of the unread bundles, newest first. */
   async read(): Promise<void> {
     const unread = this.unread().toReversed();
     while (unread.length > 0) {
@@ -215,8 +217,8 @@ export class StoredFolder {
   }
 
   /**
-   * [FOLD-25] Returns the files that lost a conflict and for which the backup has something worth keeping: the file's
-   * content, or an earlier version that the author of the winning file has not replaced.
+   * [FOLD-25] Returns the files that lost a conflict and are worth a conflict copy. That is so if the backup has their
+   * content, or has an earlier version of theirs that the winning file's author had not seen.
    */
   async outranked(): Promise<readonly Version[]> {
     const { index } = this.#copy;
@@ -236,8 +238,8 @@ export class StoredFolder {
     const [copy, { platform, session }] = [this.#copy, this.#openPool.deps];
     if (!head || !equalBytes(await platform.crypto.sha256(head), bundle.hash)) return false;
     const { batches, times } = await this.unpack(bundle, head);
-    // [FOLD-24] No sender is checked, because the bundle's record committed to the batches while the record's author
-    // was a writer.
+    // [FOLD-24] The check of the sender is skipped, because a writer of the folder has vouched for these batches by
+    // signing the manifest's hash in the bundle's record.
     const read = await Promise.all(
       batches.map((bytes) => acceptedChanges(copy.topic, copy, undefined, bytes)),
     );

@@ -16,13 +16,15 @@ const NEEDED_SHARE_MIN = 0.7;
 
 export interface Tidying {
   readonly stored: StoredFolder;
-  /** Lists the bundles that count as copies of their items, newest first, each with its head. */
+  /** The bundles that are safely in the backup, newest first, each with its manifest. */
   readonly bundles: readonly (readonly [BackupBundle, Bytes])[];
-  /** The set has the items of this device's own index. A change that has not been uploaded yet may refer to these items. */
+  /**
+   * The batches and file contents in this device's index. They stay, because a change not yet uploaded may need them.
+   */
   readonly inUse: ReadonlySet<string>;
   /**
-   * Items that were replaced before these times may be deleted. Batches have their own time, because they need little
-   * space and the history would have gaps without them.
+   * File contents and batches that were superseded before these times may be deleted. Batches may stay longer, because
+   * they are small and a file's history would have gaps without them.
    */
   readonly sinceMs: { readonly content: number; readonly batches: number };
   readonly bytesMax: number;
@@ -34,8 +36,8 @@ export interface Tidying {
 type Share = Awaited<ReturnType<typeof weigh>>[number];
 
 /**
- * The bundles that `successor` replaces are returned as `needless` by a later call, once the backup has the successor's
- * record.
+ * Returns the bundles to delete (`needless`), and the content of one new bundle that repacks others (`successor`). A
+ * later call returns the repacked bundles as `needless`, once the backup has the new bundle's record.
  */
 export async function planTidying(tidying: Tidying) {
   const shares = (await weigh(tidying)).filter(({ bundle }) => tidying.mayChange(bundle.of));
@@ -68,7 +70,9 @@ async function weigh({ stored, bundles, inUse, sinceMs }: Tidying) {
   return sharesOf(opened, { has: (item) => needed.has(item) || inUse.has(item) });
 }
 
-/** Combines the needed items of as many `worn` bundles as fit into one new bundle. */
+/**
+ * Packs what is still needed of the small or partly obsolete bundles in `worn` into one new bundle, as far as it fits.
+ */
 function successorOf(worn: readonly Share[], { stored, bytesMax, get }: Tidying) {
   const [batches, times, files]: [Bytes[], number[], Map<string, number>] = [[], [], new Map()];
   let [bytes, manifestBytes] = [LINE_BYTES, 0];

@@ -64,9 +64,9 @@ export function itemsOf(index: FolderIndex): Set<string> {
 }
 
 /**
- * Returns the items of every state that the backup has had since `sinceMs`. Only batches in the backup can replace a
- * version there, because a change that has not been uploaded may be lost with its computer. If the backup lacks a
- * path's newest content, all earlier contents of the path are needed.
+ * Returns the items needed to restore the folder as it was at any time since `sinceMs`. `batches` are only those in the
+ * backup, because a change that has not been uploaded may be lost with its computer. If the backup lacks a path's
+ * newest content, all earlier contents of that path are needed.
  */
 export function neededItems(batches: readonly DatedChanges[], there: Items, sinceMs: number) {
   const index = new FolderIndex();
@@ -89,8 +89,8 @@ export function neededItems(batches: readonly DatedChanges[], there: Items, sinc
 }
 
 /**
- * Returns whether a file loses against another version of its path. Nobody sees such a file until it becomes a conflict
- * copy (FOLD-6).
+ * Returns whether a file has lost a conflict with another version at its path. Such a file is invisible until it is
+ * renamed to a conflict copy (FOLD-6).
  */
 export function isOutranked(index: FolderIndex, { kind, path, data }: Version): boolean {
   return kind === 'file' && index.target(path)?.data !== data;
@@ -102,9 +102,8 @@ interface Weighed {
 }
 
 /**
- * Returns the items and bytes that each bundle must keep. `bundles` must be sorted newest first. On every device, an
- * item that is in several bundles is assigned to the newest bundle, so two devices never each delete one copy while
- * relying on the other.
+ * Returns the items and bytes that each bundle must keep. `bundles` must be sorted newest first. An item that is in
+ * several bundles is always assigned to the newest, so that two devices cannot each delete a different copy of it.
  */
 export function sharesOf<P extends Weighed>(bundles: readonly P[], needed: Items) {
   const seen = new Set<string>();

@@ -45,7 +45,7 @@ export function* freeConflictPaths(
   }
 }
 
-/** Returns the changes that turn a file into a conflict copy, for a file that lost a conflict and is on no disk. */
+/** Returns the changes that rename a conflict's losing file to `to`, for when no computer has it on disk to rename. */
 export function conflictCopyChanges(
   index: FolderIndex,
   file: FolderChange,

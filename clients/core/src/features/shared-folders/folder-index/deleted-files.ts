@@ -8,7 +8,7 @@ import { versionsIn } from './listing.ts';
 import { ancestorsOf, isLitter, isWithin } from './paths.ts';
 import { counterOf, sumOf } from './version-vector.ts';
 
-/** A counter or a deletion time below this value, which lies in 2001, is not treated as a timestamp. */
+/** A version vector's counter or a `modifiedMs` counts as a timestamp only from this value on, which is in 2001. */
 const TIME_MS_MIN = 10 ** 12;
 /** Paths in one directory that were deleted within this time count as one deletion. */
 const TOGETHER_MS = 5_000;
@@ -35,8 +35,8 @@ export class DeletedFiles {
   }
 
   /**
-   * Adds the batch to the index. The index no longer needs the `unused` batches. The `released` batches may no longer
-   * contain the last version of any deleted file; call `needs` to find out.
+   * Adds the batch to the index. Returns the batches that the index no longer needs (`unused`), and those that this
+   * class may no longer need (`released`). Check with `needs` before deleting either kind.
    */
   add(batch: string, changes: readonly FolderChange[]) {
     const before = changes.map(({ path }) => this.#index.versions(path)[0]);
@@ -90,8 +90,8 @@ export class DeletedFiles {
   }
 
   /**
-   * A batch has no timestamp, so the time comes from the deletion itself. An on-demand device sets `modifiedMs` on its
-   * deletion, and a computer's counter is a timestamp (FOLD-4).
+   * Returns when the version was deleted. Batches have no timestamps, but an on-demand device puts the time in the
+   * deletion's `modifiedMs`, and a computer uses it as its counter in the version vector (FOLD-4).
    */
   #timeOf({ path, vector }: Version): number {
     const times = this.#index.versions(path).flatMap((deletion) => {

@@ -37,7 +37,10 @@ function byPrecedence(a: FolderChange, b: FolderChange): number {
   );
 }
 
-/** Equal vectors with different content come from a device whose data was restored from a backup. Both versions are kept. */
+/**
+ * Returns whether `a` supersedes `b`. If their version vectors are equal but their contents differ, as can happen after
+ * a device is restored from a backup, neither supersedes the other.
+ */
 function replaces(a: FolderChange, b: FolderChange): boolean {
   return covers(a.vector, b.vector) && (!covers(b.vector, a.vector) || isSameState(a, b));
 }
@@ -91,10 +94,7 @@ export class FolderIndex {
     return this.#revision;
   }
 
-  /**
-   * Returns the paths whose versions or target may have changed since `revision`, or undefined if there are too many to
-   * remember.
-   */
+  /** Returns the paths that may have changed since `revision`, or undefined if there were too many to remember. */
   touchedSince(revision: number): readonly string[] | undefined {
     const start = this.#recent.length - (this.#revision - revision);
     return start < 0 ? undefined : this.#recent.slice(start);
@@ -163,8 +163,8 @@ export function count(counts: IndexMap<number>, key: string, by: number): number
 }
 
 /**
- * [FOLD-14] Returns a change by which a person overrides the version in the index. `writer` must be a new number, so
- * that no later edit can supersede the change without having seen it.
+ * [FOLD-14] Returns a change that replaces the path's current version with `content`. `writer`, the id in the version
+ * vector, must not have been used before, so that no later edit can supersede the change without having seen it.
  */
 export function overruling(
   index: FolderIndex,
@@ -172,7 +172,7 @@ export function overruling(
   content: FolderContent,
   writer: number,
 ): FolderChange {
-  // Files that lost against the target are not replaced, so that they still become conflict copies.
+  // Files that lost a conflict with the current version are not replaced, so that they still become conflict copies.
   const replaced = index.versions(path).filter((it, at) => at === 0 || it.kind !== 'file');
   const base = merged(replaced.map(({ vector }) => vector));
   return { ...content, path, vector: withCounter(base, writer, 1) };

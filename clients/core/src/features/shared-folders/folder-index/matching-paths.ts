@@ -12,8 +12,8 @@ export class MatchingPaths {
   }
 
   /**
-   * Returns the versions that meet the condition. Between calls, the condition may become true only for paths that the
-   * index has touched, unless `reset` is called.
+   * Returns the versions that meet the condition. Only earlier matches and changed paths are tested again, so call
+   * `reset` first if an unchanged path may have begun to match.
    */
   versions(matches: (version: Version) => boolean): readonly Version[] {
     const index = this.#index;

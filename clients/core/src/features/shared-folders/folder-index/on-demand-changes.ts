@@ -1,5 +1,5 @@
-// [FOLD-21] Builds the changes that an on-demand device makes. A change replaces only versions that the device has
-// shown, and a file takes another file's name only on request.
+// [FOLD-21] Builds the changes that an on-demand device, such as a browser, makes to a shared folder. A change replaces
+// only versions that the person could see, and overwrites a file of the same name only on request.
 
 import { type FolderChange, type FolderContent, isFolderPath } from '@rockpool/protocol/live';
 import { numberedFileName, portableFileName } from '../../../base/text/safe-file-name.ts';
@@ -7,7 +7,7 @@ import { DELETED, FOLDER, type FolderIndex, isSameContent, overruling } from './
 import { childrenIn, versionsIn } from './listing.ts';
 import { ancestorsOf, childOf, isLitter, nameOf, parentOf } from './paths.ts';
 
-/** Some file systems treat names as equal if they differ only in case or in Unicode form. */
+/** Returns a look-up of the directory's entries that ignores case and Unicode form, as some file systems do. */
 function namesakesIn(index: FolderIndex, directory: string, except?: string) {
   const folded = (path: string) => path.normalize('NFC').toLowerCase();
   const others = childrenIn(index, directory).filter(({ path }) => path !== except);
@@ -42,8 +42,8 @@ function placeFor(index: FolderIndex, directory: string, name: string, content?:
 }
 
 /**
- * An on-demand device adds only portable names, but a computer may already have shared a file under a non-portable
- * name, such as `Who pays?.txt`.
+ * Makes the name valid on all operating systems, unless the directory already has a file of that name. A computer may
+ * have shared one such as `Who pays?.txt`.
  */
 function nameFor(index: FolderIndex, directory: string, name: string): string {
   const portable = portableFileName(name);
@@ -57,7 +57,7 @@ export interface Addition {
   readonly ifTaken: IfTaken;
   /** Returns whether the folder is known to still have this version. */
   isSure(version: FolderChange): boolean;
-  /** Returns whether the batch may be lost together with the computer that wrote it. */
+  /** Returns whether the batch of changes is not backed up, and so may be lost with the computer that wrote it. */
   mayBeLost(batch: string): boolean;
 }
 
@@ -79,14 +79,14 @@ export function adding(
     content,
   );
   if (!isPossible(path)) return 'invalid';
-  // Even if a numbered file has the same content, the file with the plain name is still in the way.
+  // A different file with the requested name is a name clash, even if a numbered copy already has the new content.
   const rival = first?.kind === 'file' && first !== same ? first : undefined;
   if (rival && ifTaken === 'refuse') return 'taken';
   const replaced = rival && ifTaken === 'replace' ? rival : same;
   if (same && replaced === same && isSure(same)) return [];
   const isExecutable = replaced?.isExecutable ?? false;
-  // Other devices may still have the file that a possibly lost batch deleted. A vector that covered the deletion would
-  // replace that file without asking.
+  // If the deletion of an earlier file at this path gets lost, other devices still have that file. The version vector
+  // therefore starts afresh, because one that included the deletion would silently overwrite their file.
   if (!replaced && index.versions(path).some(({ batch }) => mayBeLost(batch)))
     return [{ ...content, path, vector: [[writer, 1]] }];
   return [overruling(index, replaced?.path ?? path, { ...content, isExecutable }, writer)];

@@ -20,8 +20,8 @@ export function merged(vectors: readonly VersionVector[]): VersionVector {
 }
 
 /**
- * The result stays within the format's limits. A truncated vector covers fewer versions, which at worst causes a
- * conflict copy.
+ * Sets the writer's counter, and drops entries beyond the format's limit. A truncated vector supersedes fewer versions,
+ * which at worst causes a conflict copy.
  */
 export function withCounter(vector: VersionVector, writer: number, counter: number): VersionVector {
   const others = vector.filter(([it]) => it !== writer).slice(0, FOLDER_VECTOR_ENTRIES_MAX - 1);
@@ -33,7 +33,7 @@ export function sumOf(vector: VersionVector): number {
   return vector.reduce((sum, [, counter]) => sum + counter, 0);
 }
 
-/** Returns a vector that covers `base` and takes precedence over `rival`, without replacing `rival`. */
+/** Returns a vector that supersedes `base`, and that conflicts with `rival` but wins by its greater sum of counters. */
 export function outranking(base: VersionVector, rival: VersionVector, writer: number) {
   const lead = Math.max(1, sumOf(rival) - sumOf(base) + 1);
   return withCounter(base, writer, counterOf(base, writer) + lead);

@@ -17,7 +17,9 @@ export interface OnDemandDeps extends BackupDeps {
   onChanged(): void;
 }
 
-/** Keeps the bundles that this on-demand device has sent and read back. Their batches are in the device's index. */
+/**
+ * Loads the bundles with this device's own changes, so that they can be uploaded, and adds their batches to the index.
+ */
 class OwnBundles {
   revision = 0;
   readonly contents = new Map<Bundle, BundleContent>();
@@ -85,8 +87,8 @@ export class OnDemandBackup extends FolderBackup {
       has: (item) => own.batches.has(item) || own.files.has(item),
       batch: (id) => own.batches.get(id),
       get: async (hash, part) => own.files.get(hash)?.get(hash, part),
-      // All of `ids` are due, not only this device's batches, because the backup may lack this device's content for the
-      // batch of a later rename.
+      // Other devices' batches are due too. One of them may rename a file that this device added, and whose content
+      // the backup still lacks.
       due: (ids) => [...new Set([...own.batches.keys(), ...ids])].filter((it) => ids.has(it)),
       mayWork: (work) => work !== 'tidy' || mayTidy(),
       onChanged: deps.onChanged,

@@ -82,7 +82,7 @@ export class OnDemandFolder {
   readonly #deps: OnDemandDeps;
   /** Changes run in order, because two files could get the same name if a change did not see the previous change. */
   readonly #changes = new SerialQueue();
-  /** The set has the deleted files of which a computer has sent a chunk. */
+  /** A computer has sent a chunk of each of these deleted files, which shows that it can still supply them. */
   readonly #binned = new WeakSet<Version>();
 
   /** Remembers the index revision and the backup items that `keepOutranked` last checked. */
@@ -127,8 +127,8 @@ export class OnDemandFolder {
   }
 
   /**
-   * [FOLD-20] Returns whether the index has changes that neither the backup nor the connected computer has. The
-   * computer that made those changes may be lost, and they would hide the versions that still exist.
+   * [FOLD-20] Returns whether the index must be rebuilt, because it has changes that neither the backup nor the
+   * connected computer has. Their author's computer may be lost, and they would hide the versions that still exist.
    */
   get isOutlived(): boolean {
     const [{ index, backup }, { records, bundles }] = [this, this.#deps];
@@ -247,8 +247,8 @@ export class OnDemandFolder {
     const timeMs = Math.max(0, Math.floor(modifiedMs ?? session.nowMs()));
     const content = { kind: 'file', size, data, isExecutable: false, modifiedMs: timeMs } as const;
     const { index } = this.index;
-    // A file known from an earlier session may have been deleted since, and a file that the backup lacks may be lost
-    // with its computer.
+    // An identical file in the index makes the upload unnecessary only if it surely still exists. If the index is stale
+    // it may have been deleted, and if the backup lacks it, it may be lost with its computer.
     const isSure = ({ path }: FolderChange) =>
       (this.backup.isOn ? this.isCurrent && (size === 0 || this.#isSaved(data)) : this.isCurrent) ||
       this.#waitingBatches().has(index.versions(path)[0]?.batch ?? '');
@@ -279,8 +279,8 @@ export class OnDemandFolder {
     const name = typed.normalize('NFC').trim();
     if (name !== portableFileName(name)) return failed('FOLDER_NAME_INVALID');
     await this.#waitWhile(() => !this.isCurrent && this.#isReadingBackup, CONNECTION_WAIT_MS);
-    // A version known from an earlier session may no longer be on any computer, and the renamed file would then wait
-    // for its content for ever.
+    // Only files that are known to still exist may be renamed. One from a stale index may be gone from all computers,
+    // and they would then wait for the renamed file's content for ever.
     const [{ index }, { isCurrent }, own] = [this.index, this, this.#waitingBatches()];
     const there = this.backup.stored.items();
     const isKnown = ({ batch }: Version) =>
@@ -290,8 +290,8 @@ export class OnDemandFolder {
   }
 
   /**
-   * The upload of a file that is still waiting is cancelled. The deletion is sent anyway, because a computer may have
-   * seen the file.
+   * If the file has not been delivered yet, its upload is cancelled. The deletion is sent even then, because a computer
+   * may already have seen the file.
    */
   async delete(path: string): Acted {
     const [{ index }, { bundles }] = [this.index, this.#deps];
@@ -307,7 +307,9 @@ export class OnDemandFolder {
     return deleted;
   }
 
-  /** Only one file of each deletion is probed for its content, because a directory may have had thousands of files. */
+  /**
+   * Lists the deletions that can be undone. Computers are asked for only one file of each, as there may be thousands.
+   */
   async listDeleted(path: string | undefined): Acted<readonly OnDemandDeletion[]> {
     const { deleted } = this.index;
     const found = path === undefined ? deleted.all() : [deleted.at(path) ?? []].flat();
@@ -325,10 +327,7 @@ export class OnDemandFolder {
     return succeeded((await Promise.all(listing)).flat());
   }
 
-  /**
-   * The content of each file is located first, because all computers would keep waiting for a file that was restored
-   * without content.
-   */
+  /** Restores only the files whose content can still be found, or else all computers would wait for it for ever. */
   async restore(top: string, deletedMs: number | undefined): Acted<number> {
     const { index, deleted } = this.index;
     const versions = deleted.at(top, deletedMs)?.versions ?? [];
@@ -400,8 +399,8 @@ export class OnDemandFolder {
   }
 
   /**
-   * [FOLD-25] Returns the last earlier version that the backup has, because the computer with the newest content may
-   * never come back.
+   * [FOLD-25] If the backup lacks the newest version, returns the last one that it has. That is a fallback for when the
+   * computer with the newest version never comes back.
    */
   async #earlierSavedVersion(newest: FolderChange): Promise<FolderChange | undefined> {
     if (!this.backup.isOn || this.#isSaved(newest.data)) return undefined;
@@ -409,7 +408,9 @@ export class OnDemandFolder {
     return before(newest).findLast((it) => this.#isSaved(it.data));
   }
 
-  /** The backup must be fully read, because an old listing may name content that the backup has since deleted. */
+  /**
+   * Returns whether the backup has this content. Until it is fully read, the answer is no, as it may have deleted it.
+   */
   #isSaved(hash: string): boolean {
     return (
       this.backup.isOn && this.backup.reading === 'done' && this.backup.stored.items().has(hash)
@@ -476,8 +477,8 @@ export class OnDemandFolder {
     const isFound = () => find() || this.backup.stored.items().has(hash) || this.index.isCurrent;
     await this.#waitWhile(() => !isFound() && isComing(), FOR_ON_DEMAND_DEVICES.waitMs);
     const content = find();
-    // Once a computer has confirmed the bundle, the bundle's file is deleted here. The read then fails, and that
-    // computer is asked instead.
+    // The read fails if a computer has received the bundle meanwhile, because this device then deletes it. The chunk is
+    // then requested from that computer.
     return content ? [(part) => content.get(hash, part).catch(() => undefined)] : [];
   }
 

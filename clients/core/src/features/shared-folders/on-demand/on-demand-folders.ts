@@ -61,10 +61,10 @@ export class OnDemandFolders implements Plugin {
   readonly #opened = new Map<string, OnDemandFolder>();
   readonly #tidying: Soon;
   readonly #queue = new SerialQueue();
-  /** Folders are started one at a time, so that a second tap finds the name already in use. */
+  /** Folders are created one at a time, so that a double tap cannot create two with the same name. */
   readonly #starts = new SerialQueue();
   #erasing: Promise<unknown> = Promise.resolve();
-  /** Lists the folders that the records named at the last `#tidy`. */
+  /** The ids of the folders that existed at the last `#tidy`, which erases those that have disappeared since. */
   #recorded: readonly string[] = [];
   #view: Partial<PoolView> = {};
 
@@ -102,7 +102,7 @@ export class OnDemandFolders implements Plugin {
     };
   }
 
-  /** A computer may have gone offline, and a bundle may have arrived. */
+  /** Checks the open folders when the pool's view changes, since a computer may have left or a bundle arrived. */
   #onPublished(): void {
     this.#backup.check();
     for (const folder of this.#opened.values()) {
@@ -153,7 +153,7 @@ export class OnDemandFolders implements Plugin {
       ];
       const listed = [opened?.revision, opened?.isCurrent, opened?.isPartial];
       const computers = this.#records.computersOf(id);
-      // Only a computer that writes records reads bundles.
+      // Only computers with write access apply the bundles that this device sends.
       const takers = computers.filter(({ writes }) => writes);
       const mayWrite =
         this.#records.mayWrite && isWriter(topic.deps, definition, this.#openPool.deviceId);
@@ -250,7 +250,10 @@ export class OnDemandFolders implements Plugin {
     return this.#records.isBackedUp(folder) && error === undefined;
   }
 
-  /** [FOLD-25] A bundle stays until the backup has its changes, unless the backup cannot accept them. */
+  /**
+   * [FOLD-25] Returns the bundles that can be deleted: those whose changes are in the backup. If the backup is off or
+   * failing, a computer's receipt is enough.
+   */
   #needless(own: readonly Bundle[]): readonly Bundle[] {
     return [...Map.groupBy(own, ({ folder }) => folder)].flatMap(([id, all]) => {
       const backup = this.#opened.get(id)?.backup;
@@ -297,8 +300,8 @@ export class OnDemandFolders implements Plugin {
   }
 
   /**
-   * Withdraws the bundles that a computer has received, renews old bundles, and erases the index of a folder that all
-   * computers have left.
+   * Deletes this device's delivered bundles, sends those again that will soon expire in the mailbox, and erases the
+   * indexes of folders that no longer exist.
    */
   async #tidy(): Promise<void> {
     const [openPool, bundles] = [this.#openPool, this.#bundles];

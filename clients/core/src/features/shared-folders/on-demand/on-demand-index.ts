@@ -1,5 +1,5 @@
-// [FOLD-20] Keeps the index of a shared folder on a device that has not joined the folder. The index follows the
-// batches of one connected computer.
+// [FOLD-20] Keeps the index of a shared folder on a device that does not sync the folder to disk, such as a browser.
+// The index follows one connected computer, from which it fetches the batches of changes.
 
 import { exponentialMs } from '@rockpool/async/backoff';
 import { type Bytes, sha256Bytes, toHex } from '@rockpool/protocol';
@@ -50,11 +50,11 @@ export class OnDemandIndex {
   connection: ComputerConnection | undefined;
   readonly #deps: OnDemandIndexDeps;
   readonly #batches = new Set<string>();
-  /** The set has the batches that are kept only for the last version of a deleted path. */
+  /** These batches are superseded, and are stored only so that a deleted file's last version can be restored. */
   readonly #replaced = new Set<string>();
   /** The set has the batches from earlier sessions that no computer has listed since. */
   readonly #unlisted = new Set<string>();
-  /** This is the `after` value of the `list` request that has not been answered yet. */
+  /** The `after` cursor of the pending `list` request. Responses with another cursor are ignored. */
   #awaited: number | undefined;
   #hasMissed = false;
   #partialListings = 0;

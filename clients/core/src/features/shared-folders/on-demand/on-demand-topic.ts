@@ -1,5 +1,5 @@
-// Manages an on-demand device's connections to the computers of a pool's shared folders. The device announces nothing,
-// so no other device waits for it.
+// Manages the connections from an on-demand device, such as a browser, to the computers that sync a pool's shared
+// folders. The device does not announce any folder itself, so no computer waits for it to sync.
 
 import { type Bytes, toHex } from '@rockpool/protocol';
 import {

@@ -1,4 +1,5 @@
-// [FOLD-22] Reads the bundles that computers have uploaded for on-demand devices, while no computer is online.
+// [FOLD-22] Lets a device such as a browser use a folder while no computer is online, by reading the bundles that the
+// computers have uploaded to the mailbox for that purpose.
 
 import { acceptedChanges } from '../batch-rules.ts';
 import type { BundleContent } from '../bundle-file.ts';

@@ -1,5 +1,5 @@
-// Implements the cryptography of circuits with WebCrypto: ECDH for the handshake, and AES-256-GCM for the pieces of a
-// lane.
+// Implements the cryptography of circuits (encrypted tunnels through a third device) with WebCrypto: ECDH for the
+// handshake, and AES-256-GCM for the data. Each channel of a circuit is a "lane", whose data is sent in "pieces".
 
 import { type Bytes, concatBytes } from '@rockpool/protocol';
 import { keyAndNextSecret, PIECE_FLAGS, pieceNonce } from '@rockpool/protocol/circuit';

@@ -1,5 +1,5 @@
-// [CIR-1] Keeps one circuit open to a device while there is no direct connection to it. Chooses the relay, and chooses
-// another relay after a failure.
+// [CIR-1] Keeps one circuit (an encrypted tunnel through a third device, the relay) open to a device while there is no
+// direct connection to it. Chooses the relay, and chooses another one after a failure.
 
 import { backoffMs } from '@rockpool/async/backoff';
 import { type Bytes, fromHex, type Head, type Ref, toHex } from '@rockpool/protocol';
@@ -43,7 +43,7 @@ export class CircuitAttempts {
   readonly #all = new Map<Circuit, { readonly sinceMs: number; readonly isOwn: boolean }>();
   /** Counts the consecutive failed circuits of each relay. The map's keys are device ids in hex. */
   readonly #failures = new Map<string, number>();
-  /** The delay is undefined while no circuit is wanted. */
+  /** The delay before the first offer of a circuit, or undefined while no circuit is wanted. */
   #delayMs: number | undefined;
   #cancelPause: (() => void) | undefined;
   #cancelOverlap: (() => void) | undefined;
@@ -101,7 +101,7 @@ export class CircuitAttempts {
     this.#closeAllBut(undefined);
   }
 
-  /** An incoming offer does not count until its circuit opens, because the relay may have forged the offer. */
+  /** A circuit that the other device offered counts only once it opens, because the relay may have forged the offer. */
   #hasCircuit(): boolean {
     return [...this.#all].some(([circuit, { isOwn }]) => isOwn || circuit.wasOpened);
   }

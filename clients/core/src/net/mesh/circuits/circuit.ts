@@ -1,4 +1,5 @@
-// Implements one end of a circuit. To the rest of the engine, a circuit is a connected device like any other.
+// Implements one end of a circuit: an encrypted tunnel through a third device, the relay. It has a control lane and a
+// bulk lane, whose frames travel in encrypted pieces. To the rest of the engine, it is a peer like any other.
 
 import {
   type Bytes,
@@ -83,7 +84,7 @@ export class Circuit implements Peer {
     this.through = deps.relay.device;
     this.score = {
       ...deps.score,
-      // The remote device gets no strike while pings go unanswered, because the relay may be at fault.
+      // Failures do not count against the remote device while pings go unanswered, because the relay may be at fault.
       strike: (role) => {
         if (this.#silentPings.control <= 1) deps.score.strike(role);
       },
@@ -124,9 +125,7 @@ export class Circuit implements Peer {
     });
   }
 
-  /**
-   * Answers an offer. The circuit opens only with the first piece, because only a piece proves that the offer was not replayed.
-   */
+  /** Answers an offer. The circuit opens only once encrypted data arrives, which proves that the offer is no replay. */
   answer(offer: CircuitOffer): void {
     this.#step(async () => {
       const answered = await answerOffer(this.#deps, offer);
@@ -233,7 +232,7 @@ export class Circuit implements Peer {
     else if (decoded.code !== 'PROTOCOL_UNKNOWN_FRAME') this.close();
   }
 
-  /** On a slow connection, pings wait behind a long history of records. Progress of that backlog then counts as an answer. */
+  /** Counts steady traffic on the control lane as a pong, because a sync of many records can delay the pings. */
   #onBacklogMoved(bytes: number): void {
     this.#movedBytes += bytes;
     if (this.#movedBytes >= PROGRESS_BYTES) this.#silentPings.control = 0;
@@ -252,7 +251,7 @@ export class Circuit implements Peer {
       this.roundTripMs = tookMs;
       this.#deps.onPathChanged();
     } else {
-      // A request counts as an answer, because the other end asks for a block when an earlier block has arrived.
+      // A block request counts as a pong, because the other end asks for the next block only when one has arrived.
       if (frame.type === 'request') this.#silentPings.control = 0;
       this.#handlers?.onFrame(frame);
     }
@@ -266,8 +265,8 @@ export class Circuit implements Peer {
     if (this.#isClosed) return;
     const silent = this.#silentPings;
     this.#movedBytes = 0;
-    // An agent has one queue for all channels, so on a slow connection pings wait behind blocks. A steady flow of blocks
-    // therefore counts as an answer. A relay that delays the requests would cause pauses in that flow.
+    // A steady flow of file blocks counts as a pong, because an agent has one send queue for all channels, in which
+    // pings wait behind blocks. A relay that delays control frames is still detected: late requests interrupt the flow.
     this.#busyPings = this.#hasBulkMoved ? this.#busyPings + 1 : 0;
     this.#hasBulkMoved = false;
     if (this.#busyPings >= STEADY_PINGS) silent.control = 0;

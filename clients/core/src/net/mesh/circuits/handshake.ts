@@ -1,5 +1,5 @@
-// [CIR-2] Implements the handshake of a circuit. Each end signs an ephemeral key, and both ends derive the lanes'
-// secrets from the two keys.
+// [CIR-2] Implements the handshake of a circuit (a tunnel through a third device). Each end signs an ephemeral key.
+// From the two keys, both ends derive the secrets for the circuit's control and bulk lanes.
 
 import { type Bytes, CLOCK_SKEW_MAX_MS, type Head } from '@rockpool/protocol';
 import {
@@ -29,7 +29,7 @@ export interface Agreement {
   cipher(direction: 'sent' | 'received', lane: Lane): LaneCipher;
 }
 
-/** `finish` resolves with undefined unless the other end has signed the answer for this offer. */
+/** Returns a signed offer and `finish`, which verifies the answer and resolves with undefined if it is invalid. */
 export async function makeOffer(ends: Ends, circuit: Bytes, via: Bytes) {
   const { platform, pool, poolHead, self, remote } = ends;
   const key = await createEphemeralKey(platform.crypto);

@@ -1,5 +1,5 @@
-// Implements both directions of a circuit's lane. Frames are split into encrypted pieces, sent as the relay gives
-// credit, and reassembled.
+// Implements the sender and the receiver of a lane: the control or bulk channel of a circuit. Frames are split into
+// encrypted pieces, sent as far as the relay's flow-control credit allows, and reassembled.
 
 import { SerialQueue } from '@rockpool/async/serial-queue';
 import {
@@ -13,7 +13,7 @@ import type { Clock } from '../../../base/ports.ts';
 import { CIRCUIT_INBOX_BYTES_MAX, CIRCUIT_KEY_BYTES, CIRCUIT_KEY_MS } from '../../limits.ts';
 import type { LaneCipher } from './cipher.ts';
 
-/** The send buffer has the same low threshold as a data channel. */
+/** `onDrained` is called when the send buffer falls to this size, as for a WebRTC data channel. */
 const BUFFER_LOW_BYTES = 256 * 1024;
 /** Each piece adds a flags byte and the AES-GCM tag. */
 const PIECE_OVERHEAD_BYTES = 17;
@@ -111,9 +111,9 @@ export class LaneReceiver {
     this.#deps = deps;
   }
 
-  /** `piece` need be valid only during the call. */
+  /** The caller may reuse the buffer of `piece` after the call. */
   receive(piece: Bytes): void {
-    // Each piece has a minimum cost, because short pieces use memory too.
+    // A short piece counts as 1 KiB towards the limit, because each waiting piece has an overhead in memory.
     const cost = Math.max(piece.length, 1024);
     this.#waitingBytes += cost;
     if (this.#waitingBytes > CIRCUIT_INBOX_BYTES_MAX) {

@@ -1,4 +1,5 @@
-// Routes each circuit frame of one pool to the circuit that ends on this device, or else to this device's relay.
+// Routes the frames of circuits (tunnels through a third device) in one pool. A frame goes to its circuit if that ends
+// on this device, and otherwise to `Relay`, which forwards it.
 
 import { type Bytes, type ChannelFrame, toHex } from '@rockpool/protocol';
 import { type CircuitOffer, readBulkPiece } from '@rockpool/protocol/circuit';

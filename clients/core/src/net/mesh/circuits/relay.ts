@@ -1,5 +1,5 @@
-// [CIR-5] Relays other devices' circuits between two direct connections, in all pools. The relay gives credit only as
-// fast as the outgoing connection sends, so that a circuit never buffers more than its windows in this device's memory.
+// [CIR-5] Relays circuits (encrypted tunnels) between two other devices, in all pools. A sender gets flow-control
+// credit only as fast as its data is passed on, so a circuit never buffers more than its windows on this device.
 
 import { type Bytes, type ChannelFrame, toHex } from '@rockpool/protocol';
 import {
@@ -33,7 +33,7 @@ interface Relayed {
 
 interface End {
   readonly peer: Peer;
-  /** Counts the bytes that came from this end and for which the end has not got credit back yet. */
+  /** The bytes received from this end that have not yet been returned to it as credit, for each lane. */
   readonly owed: Record<Lane, number>;
 }
 

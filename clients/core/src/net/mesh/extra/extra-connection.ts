@@ -28,8 +28,8 @@ export class ExtraConnection implements FileConnection {
   #silentMs = 0;
   #idleMs = 0;
   /**
-   * True if part of a block has arrived since the last ping. The next ping reports this, because the block's sender
-   * cannot see that its kernel is still sending.
+   * True if part of a block has arrived since the last ping. The next ping tells the block's sender, which cannot see
+   * that its kernel is still transmitting and would otherwise close the connection as idle.
    */
   #isReceiving = false;
   #cancelPing = () => {};

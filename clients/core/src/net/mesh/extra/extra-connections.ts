@@ -1,5 +1,5 @@
-// Decides which extra connections to one device are opened and used. A browser loads this module with the first large
-// transfer.
+// Decides which extra connections (parallel WebRTC connections or TLS sockets) to open to one device, beside the first
+// WebRTC connection, to speed up file transfers. A browser loads this module with the first large transfer.
 
 import { SerialQueue } from '@rockpool/async/serial-queue';
 import type { Bytes } from '@rockpool/protocol';

@@ -1,4 +1,4 @@
-// What the extra connections need from the first connection of two devices.
+// Defines what extra connections, which speed up file transfers, need from the first connection between two devices.
 
 import type { Bytes } from '@rockpool/protocol';
 import type { ExtraSignal } from '@rockpool/protocol/extra';
@@ -32,7 +32,7 @@ export interface ExtraComponents {
 }
 
 export interface ExtraDeps extends ExtraComponents {
-  /** Called when part of a block has arrived, which shows that the other device is not silent. */
+  /** Called when part of a file block has arrived, which shows that the other device is still sending. */
   onBulkMoved(): void;
   sendSignal(signal: ExtraSignal): void;
 }

@@ -1,4 +1,4 @@
-// Loads the code of the extra connections to one device when either side first wants such a connection.
+// Loads the code for extra connections, which speed up file transfers, when either device first wants one.
 
 import type { Bytes } from '@rockpool/protocol';
 import { logOf } from '../../../base/log.ts';

@@ -1,4 +1,5 @@
-// Defines the limits of extra connections. They are in a separate module, because browsers load this code on demand.
+// Defines the limits of the extra connections that speed up file transfers. The limits have a module of their own,
+// because browsers load this code on demand.
 
 /** The maximum number of WebRTC connections to one device in addition to the first connection. */
 export const PARALLEL_CONNECTIONS_MAX = 3;
@@ -28,13 +29,16 @@ export const SIGNAL_BATCH_MS = 20;
 export const SIGNAL_BATCH_MAX = 32;
 export const SIGNAL_BATCH_BYTES = 32 * 1024;
 /**
- * An attempt accepts at most this many sockets whose other end has the key, per socket that it needs. Surplus sockets
- * arise because both sides dial.
+ * For each TLS socket that it needs, a connection attempt accepts at most this many that pass the pre-shared key check.
+ * There are surplus sockets because both sides dial.
  */
 export const TLS_SOCKETS_PER_WANTED_MAX = 3;
 /** The maximum number of TLS sockets for files, in addition to the two sockets of a connection that has moved to TLS. */
 export const PARALLEL_SOCKETS_MAX = 7;
-/** A device starts at most this many moves to TLS per period and network, because the path may keep cutting the sockets. */
+/**
+ * A device moves its connection with a peer to TLS at most this many times in MOVES_PERIOD_MS, because some networks
+ * keep cutting TLS sockets. A network change resets the count.
+ */
 export const MOVES_MAX = 3;
 export const MOVES_PERIOD_MS = 10 * 60_000;
 /** The longest pause between two attempts to move an idle connection to TLS. */

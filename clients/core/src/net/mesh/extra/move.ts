@@ -10,12 +10,12 @@ import { STREAM_KIND } from './stream-frames.ts';
 import type { Stream } from './tls-stream.ts';
 
 /**
- * No valid frame is one byte long. A device that does not expect the end mark treats it as a bad frame and closes the
- * connection.
+ * The end mark is a single byte, which no valid frame is. A device that does not expect the mark treats it as a bad
+ * frame and closes the connection.
  */
 const END_MARK = Uint8Array.of(0xff);
 const READY = Uint8Array.of(0);
-/** This timeout is long, because the end mark may wait behind blocks. */
+/** This timeout is long, because the end mark may be queued behind file blocks. */
 const MOVE_TIMEOUT_MS = 60_000;
 /**
  * The connection stays open this long after the bulk socket has closed, because the other side's last control frames

@@ -14,7 +14,7 @@ const LABELS = ['control', 'bulk'] as const;
 type Label = (typeof LABELS)[number];
 
 export class ParallelConnection {
-  /** The connection is undefined until the other side has shown that it reads both channels. */
+  /** Undefined until the other side's first control frame arrives, which shows that it listens on both channels. */
   usable: ExtraConnection | undefined;
   readonly #deps: ExtraDeps;
   readonly #connection: PeerConnection;

@@ -46,8 +46,8 @@ export class ParallelSockets {
   }
 
   /**
-   * Only the initiator chooses the sockets to keep, because both sides may have dialled successfully. The initiator's
-   * first ping tells the other device which sockets were chosen.
+   * Both devices dial, so there may be surplus sockets. The device that initiated the WebRTC connection chooses which
+   * to keep, and the other device keeps those on which it receives a first ping.
    */
   #streamOf(socket: TlsSocket, role: Role): TlsStream {
     const stream: TlsStream = new TlsStream(this.#deps, socket, role, {

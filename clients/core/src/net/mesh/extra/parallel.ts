@@ -14,8 +14,8 @@ import {
 import { ParallelConnection } from './parallel-connection.ts';
 
 /**
- * Counts the parallel connections of the local device. The count is kept per platform port, because tests run many
- * devices in one process.
+ * Counts this device's parallel connections to all peers. The key is the platform's WebRTC adapter, because tests run
+ * many devices in one process.
  */
 const totals = new WeakMap<PeerConnectionPort, number>();
 

@@ -1,5 +1,5 @@
-// Batches signals into few frames. During a transfer, each control frame waits behind a frame of a block, which takes
-// half a second on a slow path.
+// Batches the signals that set up extra connections into few frames. During a file transfer, each control frame waits
+// behind a frame of file data, which takes half a second on a slow path.
 
 import { type Bytes, encodeCbor } from '@rockpool/protocol';
 import type { ExtraSignal } from '@rockpool/protocol/extra';

@@ -1,5 +1,5 @@
-// [EXT-3] Opens TLS sockets between two native programs. Both listen for a short time, exchange their ports and dial,
-// so only one of them has to be reachable. The address to dial never comes from a signal.
+// [EXT-3] Opens TLS sockets between two agents. Both listen for a short time, exchange their ports and dial, so only
+// one of them has to be reachable. Each dials the remote address of the WebRTC connection, never one that it is told.
 
 import type { Bytes } from '@rockpool/protocol';
 import { DIRECT_KEY_BYTES, type ExtraSignal } from '@rockpool/protocol/extra';
@@ -57,7 +57,7 @@ export class SocketOpener {
 
   onSignal({ port, key }: PortSignal, use: SocketUse): void {
     if (this.#attempt === undefined) {
-      // Answers are rate-limited, because otherwise another device could make this device dial and listen endlessly.
+      // Attempts that the other device asks for are rate-limited, or it could keep this device dialling and listening.
       const nowMs = this.#deps.platform.clock.nowMs();
       if (Math.abs(nowMs - this.#lastAnswerMs) < EXTRA_OPEN_TIMEOUT_MS) return;
       this.#lastAnswerMs = nowMs;

@@ -8,7 +8,7 @@ import { STREAM_KIND } from './stream-frames.ts';
 import type { Stream } from './tls-stream.ts';
 
 const COUNT_MODULUS = 2 ** 16;
-/** A stalled socket is closed after this time, which is about as long as the control channel may be silent. */
+/** A stalled socket is closed after this time, which is about the ping timeout of the control channel. */
 const GIVE_UP_MS = 5 * EXTRA_CONNECTION_SILENCE_MS;
 
 export class StallWatch {

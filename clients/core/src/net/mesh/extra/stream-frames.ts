@@ -24,7 +24,7 @@ export class StreamReader {
   /** The buffer offset at which the header ends or, once the header is read, at which the frame ends. */
   #end = HEADER_BYTES;
 
-  /** `content` is valid only during the call. */
+  /** `onFrame` must copy `content` to keep it, because the buffer is reused. */
   constructor(onFrame: (kind: number, content: Bytes) => void) {
     this.#onFrame = onFrame;
   }

@@ -1,4 +1,5 @@
-// [EXT-3] Opens the two TLS sockets to which two native programs move their connection.
+// [EXT-3] Opens the two TLS sockets to which two agents move the control and bulk channels of their WebRTC connection.
+// A `choice` frame on a socket assigns that socket to one of the channels.
 
 import type { PathMeasurement } from '../../../base/network/measurement.ts';
 import type { TlsPort, TlsSocket } from '../../../base/ports.ts';
@@ -10,7 +11,7 @@ import { type PortSignal, SocketOpener, type SocketUse } from './socket-opener.t
 import { STREAM_KIND } from './stream-frames.ts';
 import { type Role, TlsStream } from './tls-stream.ts';
 
-/** A choice frame fills several packets, so that a path which drops large packets is noticed while WebRTC is still in use. */
+/** A `choice` frame is padded to this size, so that a path that drops full packets is noticed before leaving WebRTC. */
 const CHOICE_BYTES = 4096;
 
 interface Attempt {
@@ -41,9 +42,8 @@ export class TlsSockets {
   }
 
   /**
-   * Starts an attempt, unless an attempt is already running. `path` is the measurement of the WebRTC connection.
-   * MOVES_MAX limits only the attempts that this device starts, because the other device may be starting an attempt
-   * after its network has changed.
+   * Starts opening the sockets, unless that is in progress or this device has reached MOVES_MAX. Requests from the
+   * other device are exempt from that limit, because its network may have changed. `path` holds the WebRTC statistics.
    */
   open(path: PathMeasurement): void {
     const { platform, movedMs } = this.#deps;
@@ -78,7 +78,7 @@ export class TlsSockets {
     return stream;
   }
 
-  /** [EXT-8] Only the initiator chooses the sockets to use, because both sides may have dialled successfully. */
+  /** [EXT-8] Both devices dial, so there may be surplus sockets. The WebRTC connection's initiator chooses two. */
   #offer(attempt: Attempt): void {
     const { parties, channels } = this.#deps;
     const verified = this.#opener.streams.filter(({ isVerified }) => isVerified);

@@ -32,8 +32,8 @@ export class TlsStream {
   readonly #role: Role;
   readonly #signed: Promise<void>;
   /**
-   * Buffers the single frame that the other device may send while its signature is being verified. After that frame,
-   * the other device waits for an answer.
+   * Buffers a frame that arrives while the other device's signature is being verified. One is enough, because that
+   * device sends no second frame until this device has replied.
    */
   #earlyFrame: readonly [kind: number, content: Bytes] | undefined;
   #state: 'new' | 'verifying' | 'verified' | 'closed' = 'new';
