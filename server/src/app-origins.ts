@@ -5,7 +5,7 @@ import type { Environment } from '@rockpool/cli';
 import { isAppOrigin, isLocalOrigin, PROGRAM_ORIGIN } from '@rockpool/protocol/app';
 import { Problem, splitList } from './setting-values.ts';
 
-/** In the setting, this word allows every port of the client's own computer. */
+/** This entry in ROCKPOOL_APP_ORIGINS allows apps that are served from localhost, on any port. */
 export const LOCALHOST = 'localhost';
 
 export function parseAppOrigins(text: string): readonly string[] | Problem {
@@ -20,7 +20,7 @@ export function parseAppOrigins(text: string): readonly string[] | Problem {
       );
 }
 
-/** The compose file passes the setting under a name that nodes of the previous release do not refuse. */
+/** The compose file passes the setting as APP_ORIGINS, because the previous release refuses ROCKPOOL_APP_ORIGINS. */
 export function appOriginsOfCompose(env: Environment): readonly string[] | Problem {
   return parseAppOrigins(env['APP_ORIGINS'] ?? '');
 }

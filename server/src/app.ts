@@ -155,7 +155,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     () => cluster.stop(),
     deps.clock.start(resendHello),
     addresses.start(cluster, network.addressesOf),
-    // Devices ask for the push keys only once per connection, so they are greeted again when the keys change.
+    // Devices ask for the push keys only once per connection, so `hello` is sent again when the keys change.
     deps.pushSecret.start(resendHello),
     new CutOffWatch(cluster, () => {
       deps.gateway.sendToReverseProxy();

@@ -10,8 +10,8 @@ import { operatorMessage } from './operator-errors.ts';
 import { passkeyHostsAt, servedHost } from './passkey-hosts.ts';
 
 /**
- * Returns an error message unless the public host name belongs to this machine alone. Other machines may be stopped, so
- * an address in DNS counts even if it does not answer.
+ * Guards against founding a second cluster: returns an error message unless the public host name belongs to this
+ * machine alone. Other machines may be stopped, so an address in DNS counts even if it does not answer.
  */
 export async function secondClusterProblem(
   origin: string,
@@ -83,7 +83,8 @@ export async function passkeysProblem(
   // Invalid settings need no check here, because no node starts with them.
   if (!loaded.ok) return undefined;
   const { rpId } = loaded.config;
-  // An ordinary start must not depend on opening stores, which fails on a full disk.
+  // The host name that each node noted at its last start is checked first, because opening the nodes' databases fails
+  // on a full disk, which must not block an ordinary start.
   const served = (await Promise.all(dataDirs.map(servedHost))).filter((host) => host);
   if (served.length > 0 && served.every((host) => host === rpId)) return undefined;
   const read = await Promise.allSettled(dataDirs.map(passkeyHostsAt));
@@ -93,7 +94,7 @@ export async function passkeysProblem(
     const words = `Passkeys are bound to ${hosts[0]}, and none would work with these settings. Name ${hosts[0]} first in ROCKPOOL_FORMER_HOSTS, or keep it as ROCKPOOL_HOST.`;
     return operatorMessage('CLI_HOST_CHANGED', words);
   }
-  // A single node without accounts may just be behind, so more than half of the nodes must be readable.
+  // No passkeys were found. One node may just lag behind, so this result counts only if most nodes could be read.
   const failures = read.filter((each) => each.status === 'rejected');
   if (failures.length * 2 < read.length) return undefined;
   const words = `The nodes cannot be read, so it is not known whether passkeys would work under ${rpId}. If they are starting, try again in a minute; if they hang, stop them first.`;

@@ -1,6 +1,5 @@
-// Provides the time that a node tells its clients and uses to check their proofs. While the node's machine has a wrong
-// clock, the node uses the time of the other machines; otherwise its clients would sign expiries that the leaders
-// refuse.
+// Provides the time that a node sends to its clients and uses to check their credentials. If this machine's clock is
+// wrong, the time of the other machines is used. Otherwise clients would sign expiry times that Raft leaders refuse.
 
 import type { ClusterStatus } from '@rockpool/cluster';
 
@@ -24,8 +23,8 @@ export class ClusterClock {
   }
 
   /**
-   * The time is monotonic between two calls of `read`, so that a jump of the machine's clock counts only if the cluster
-   * agrees.
+   * Follows the monotonic clock between calls of `read`, so that a jump of the system clock has no effect until `read`
+   * has compared it with the other nodes' clocks.
    */
   readonly nowMs = (): number => Math.ceil(this.#baseMs + performance.now());
 
@@ -34,7 +33,7 @@ export class ClusterClock {
    * become wrong.
    */
   start(onJump: () => void): () => void {
-    // If the cluster has failed, onFatal reports the reason.
+    // An error is ignored here, because the node's `onFatal` callback reports a failure of the cluster.
     const timer = setInterval(() => this.read(onJump).catch(() => {}), READ_EVERY_MS).unref();
     return () => clearInterval(timer);
   }

@@ -60,7 +60,7 @@ export interface Config {
   readonly phoneOrigin: string | undefined;
   /** The allowed origins of apps. Pages from these origins may enter app rooms, and do nothing else. */
   readonly appOrigins?: readonly string[];
-  /** If set, the web page does not offer creating an account that has only a paper key. */
+  /** If set, the web client hides the option to create an account with a paper key and no passkey. */
   readonly hidesPaperOffer?: true;
   /** The relying party id of passkeys is the first host name that the cluster had. */
   readonly rpId: string;
@@ -93,9 +93,9 @@ export interface Config {
     /** If true, datagrams are received and sent in batches where the system supports that. */
     readonly batched: boolean;
   };
-  /** Clients are told these STUN servers, as stun:host:port. */
+  /** The STUN servers for clients, as stun:host:port. */
   readonly stunUrls: readonly string[];
-  /** Only members are told the TURN servers and their credentials. */
+  /** The TURN servers and their credentials, which are sent only to members. */
   readonly turn: TurnConfig;
   /** The relay that `rockpool init` configures; undefined if the operator wants none. */
   readonly relay: OwnRelay | undefined;

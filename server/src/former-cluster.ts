@@ -16,8 +16,8 @@ const BEGINNING_BYTES = 32;
 const DRAFT = /\.[0-9a-f]{12}$/;
 
 /**
- * Returns a message that says why no cluster should be created in `data`, and what to do. `nodes` is the value of
- * --nodes for the suggested restore.
+ * If there are signs of an existing cluster, returns a message that says why none should be created in `data`, and what
+ * to do. `nodes` is the value of --nodes for the restore command that the message suggests.
  */
 export async function formerClusterSign(
   env: Environment,

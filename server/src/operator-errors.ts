@@ -3,7 +3,7 @@
 
 interface OperatorError {
   readonly message: string;
-  /** The remedy says what to do, where the printed message does not say so already. */
+  /** The remedy says what to do. It is empty if the printed message already says so. */
   readonly remedy: string;
 }
 

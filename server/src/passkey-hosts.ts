@@ -1,4 +1,5 @@
-// Finds out to which host names the passkeys of a node's administrators are bound, whether the node runs or not.
+// Finds the host names (WebAuthn RP IDs) to which the administrators' passkeys are bound. It works for a running node
+// and for a stopped one.
 
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';

@@ -41,7 +41,7 @@ export function chainsOf(count: number): string {
   return count === 1 ? '1 account or pool' : `${count} accounts and pools`;
 }
 
-/** This page tells the operator of a compose deployment what to do after a loss. */
+/** This page tells the operator of a compose deployment what to do after data or a machine is lost. */
 export const COMPOSE_LOSS_PAGE = 'docs/operating/other-ways.md, "Backup and loss"';
 
 /** This page tells the operator what to do after the data of all nodes was restored from a copy. */

@@ -17,12 +17,12 @@ const KNOWN = [
 ];
 const LOOPBACK = ['localhost', '127.0.0.1', '[::1]'];
 /**
- * Matches IP addresses, and names that no push service can look up (RFC 6761, 6762, 8375). Apple answers a contact with
- * such a host with 403 BadJwtToken.
+ * Matches IP addresses, and names that no push service can look up (RFC 6761, 6762, 8375). If the VAPID contact has
+ * such a host, Apple refuses the push with 403 BadJwtToken.
  */
 const PRIVATE_HOST =
   /^[^.]*$|^[\d.]+$|\.(localhost|local|internal|lan|home\.arpa|test|invalid|example)$/;
-/** The domain example.org exists but accepts no mail (RFC 2606). */
+/** This is the fallback VAPID contact. The domain example.org exists, but accepts no mail (RFC 2606). */
 const NO_CONTACT = 'mailto:nobody@example.org';
 
 type ReadSetting = <T>(name: VariableName, parse: (text: string) => T | Problem) => T | undefined;

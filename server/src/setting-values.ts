@@ -14,7 +14,7 @@ import { isRelatedOrigin } from '@rockpool/protocol';
 import { isPublicKey, NO_BACKUP_KEY } from './backup/backup-key.ts';
 import { readHostName } from './host-name.ts';
 
-/** A problem's `words` continue the sentence "NAME is VALUE and …". */
+/** Describes an invalid value. `words`, such as "must be yes or no", completes the message "NAME is VALUE and …". */
 export class Problem {
   readonly words: string;
   constructor(words: string) {
@@ -34,7 +34,7 @@ export const LOG_FORMATS = ['json', 'text'] as const;
 export type LogFormat = (typeof LOG_FORMATS)[number];
 
 const MEGABYTE = 1_000_000;
-/** Browsers accept at least five related sites (WebAuthn section 5.11), which bounds the number of former hosts. */
+/** Browsers need only support five related sites per passkey (WebAuthn section 5.11), which limits former hosts. */
 const FORMER_HOSTS_MAX = 4;
 /** This many STUN addresses fit into the hello frame. */
 const STUN_URLS_MAX = 16;
@@ -130,7 +130,7 @@ export function parseYesNo(text: string): boolean | Problem {
   return NO.includes(word) ? false : new Problem('must be yes or no');
 }
 
-/** An empty text is valid, and means that the address has not changed. */
+/** Parses the address that is announced to peers. An empty text is valid, and keeps the current address. */
 export function parseAnnounced(text: string): string | Problem {
   return text === '' || parseHostAndPort(text) !== undefined
     ? text
@@ -158,8 +158,8 @@ export function parsePeers(text: string): ReadonlyMap<string, string> | Problem 
 }
 
 /**
- * Passkeys are bound to the first of the former host names, and must also work at all the other names and at the public
- * origin.
+ * Parses the host names that the cluster had earlier. Passkeys stay bound to the first one (the RP ID), so the other
+ * names and the public origin must be valid as its related origins.
  */
 export function parseFormerHosts(text: string, publicOrigin: string): readonly string[] | Problem {
   const hosts: string[] = [];

@@ -124,8 +124,8 @@ function isPlain(name: VariableName, value: unknown): boolean {
 }
 
 /**
- * Removes the quotes and carriage returns that some programs pass on when they read a file of variables, and replaces ~/ by the home
- * directory as a shell would. A path that really starts with a directory named ~ is kept.
+ * Removes the quotes and carriage returns that some programs leave in values from an env file. Expands ~/ as a shell
+ * would, unless the path exists below a directory that is really named ~.
  */
 export function normalise(text: string): string {
   const trimmed = text.trim();

@@ -56,8 +56,7 @@ export class Upgrade {
     const { level: clusterVersion } = await this.#deps.cluster.status();
     if (clusterVersion.cluster >= clusterVersion.newest) return;
     if (isDue(clusterVersion.risesAtMs)) await this.finish();
-    // While the upgrade is not due, any earlier backup is forgotten, because it would lack the changes made in the
-    // meantime.
+    // The upgrade is postponed, so it will need a new backup: an earlier one would lack the changes made meanwhile.
     else this.#backup = undefined;
     this.#checkLater();
   }

@@ -1,5 +1,5 @@
-// [ADM-6] Decides which alerts this node sends. Nodes agree through their reports and not through Raft, because alerts matter
-// most when there is no majority.
+// [ADM-6] Decides which alerts this node posts to the operator's webhook. Nodes agree on one sender through their
+// status reports and not through Raft, because alerts matter most when there is no majority.
 
 import { ADMIN_FINDINGS_MAX, type Overview } from '@rockpool/protocol';
 import type { NodeReport, ReportLog } from './node-reports.ts';
@@ -41,16 +41,16 @@ interface Change {
 export class Alerts {
   state: AlertState = { sentMs: 0, open: [], failures: 0 };
   readonly #ports: AlertPorts;
-  /** Counts the consecutive rounds for which each unsent change has been seen. */
+  /** For each problem that began or ended and has no alert yet, counts the consecutive rounds in which it was seen. */
   #rounds = new Map<string, number>();
 
   /**
-   * The keys are the ids of nodes that have ever reported. For a node that has stopped reporting, the value is the last
-   * `sentMs` that both nodes knew; otherwise it is undefined.
+   * Maps the id of each node that has stopped reporting to this node's `state.sentMs` at that moment, to detect later
+   * that both sides of a partition have sent alerts. The value is undefined while a node reports.
    */
   readonly #partedMs = new Map<string, number | undefined>();
 
-  /** The problems that another node may send before the next round. */
+  /** The problems that are almost due, for which the sending node may post an alert before this node's next round. */
   #nearlySent: readonly Finding[] = [];
   /** The problems that were nearly due when another node stopped reporting, so that nobody knows whether that node sent them. */
   #perhapsSent: readonly Finding[] = [];
@@ -100,8 +100,8 @@ export class Alerts {
   }
 
   /**
-   * Marks ended problems that another node may have sent as open, so that they get a "Resolved" alert. A problem that
-   * persists is sent again anyway.
+   * A node that stopped reporting may have sent an alert for a problem that has since ended. Adds such problems to
+   * `state.open`, so that they get a "Resolved" alert. A problem that persists is sent again anyway.
    */
   #openEndedProblems(findings: readonly Finding[]): void {
     const unknown = this.#perhapsSent.filter(notIn(this.state.open));
@@ -111,8 +111,8 @@ export class Alerts {
   }
 
   /**
-   * Adopts another node's alert state if that state is newer. If both sides of a partition have sent alerts, the alerts
-   * of both sides stay open.
+   * Copies another node's list of unresolved alerts if that list is newer. If both nodes have sent alerts during a
+   * partition, their lists are merged.
    */
   #adopt(other: AlertState, partedMs = Infinity): void {
     const { sentMs, open, failures } = this.state;
@@ -137,8 +137,8 @@ export class Alerts {
     const sent = due.filter((_, at) => textOf(due.slice(0, at + 1)).length <= MESSAGE_CHARS_MAX);
     const reason = await this.#ports.post(textOf(sent));
     if (reason !== undefined) {
-      // The count of rounds restarts, because this node may be the one that is cut off, and may reach the webhook again
-      // before it reaches its peers.
+      // This node may itself be cut off, and may reach the webhook again before it reaches its peers. Restarting the
+      // count of rounds keeps it from reporting those peers as down in that moment.
       this.#rounds.clear();
       this.state = { ...this.state, failures: this.state.failures + 1 };
       return this.#ports.log.warn({ reason }, 'an alert was not delivered and will be repeated');
@@ -156,8 +156,8 @@ function changesOf(
   { findings, nodes }: Survey['overview'],
 ): readonly Change[] {
   const bad = findings.filter(({ tone }) => tone === 'bad');
-  // While a node is missing, no finding about nodes counts as resolved. A node's findings vanish with the node, and
-  // "node 2 is away" may only have become "nodes 2 and 3 are away".
+  // While a node is missing, no problem about nodes counts as resolved: the missing node cannot report its own
+  // problems, and "node 2 is away" may only have become "nodes 2 and 3 are away".
   const lacksNodes = nodes.some(({ state }) => state === 'away' || state === 'silent');
   // A finding that has spread is not resolved, as when "the relay at A" becomes "the relay at A and B".
   const hasSpread = (one: Finding) =>

@@ -1,4 +1,5 @@
-// [ADM-5] Remembers for a few hours which accounts have failed to connect, and says what would help.
+// [ADM-5] Remembers for a few hours which accounts failed to connect to other devices, and advises the operator on the
+// relay.
 
 import { accountId, type Ref, type RelayFault } from '@rockpool/protocol';
 import type { Step } from '../findings/next-step.ts';

@@ -22,7 +22,7 @@ type NodeLine = Overview['nodes'][number];
 const LAG_ENTRIES_MAX = 10_000;
 /** One UTF-16 code unit takes at most this many bytes in UTF-8. */
 const BYTES_PER_UNIT_MAX = 3;
-/** The frame allows only this length, which a long host name together with a zone may exceed. */
+/** The overview's wire format limits a machine's label to this length, which a long host name plus zone may exceed. */
 const MACHINE_LENGTH_MAX = 255;
 
 const NO_BACKUPS: Step = {
@@ -58,7 +58,7 @@ export function reportOf(facts: NodeFacts, nowMs: number): NodeReport {
   };
 }
 
-/** In a report, the tone `fair` marks something that is not known to be healthy. */
+/** Lists the problems of this node and its services. A finding neither `good` nor `bad` gets the tone `fair`. */
 function ownFindings(facts: NodeFacts, nowMs: number): readonly Step[] {
   const { cluster, backup } = facts.status;
   const here = (finding: Finding) => ({
@@ -97,7 +97,7 @@ function fitStep({ tone, words, remedy }: Step): Step {
   return { tone, words: fit(words), remedy: fit(remedy) };
 }
 
-/** Cleans and truncates the text for the frame, because a finding may quote a path or a system error. */
+/** Makes the text one line that fits the wire format, because a finding may quote a path or a system error. */
 function fit(words: string): string {
   return toCleanLine(words)
     .slice(0, ADMIN_FINDING_BYTES_MAX / BYTES_PER_UNIT_MAX)
@@ -164,8 +164,8 @@ export function overviewOf(
 }
 
 /**
- * Reports another node only if its state is worse than this node's, because this node's own problems are already among
- * its next steps.
+ * Reports another node only if it is less ready, or reaches fewer peers, than this node. `nextSteps` already reports
+ * the problems that this node has too.
  */
 function worseThan(own: NodeReport, { ready, away }: NodeReport, name: string): readonly Step[] {
   if (ready >= own.ready && away <= own.away) return [];

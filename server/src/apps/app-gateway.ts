@@ -1,4 +1,5 @@
-// Manages all app sockets of this node, and makes the sockets recheck their passes whenever a pass may have ended.
+// Manages the WebSockets of third-party apps on this node. An app enters a pool with a pass, a credential signed by a
+// member's device. Each socket rechecks its pass whenever the pass may have been revoked.
 
 import type { Cluster } from '@rockpool/cluster';
 import { type Ref, toHex } from '@rockpool/protocol';
@@ -98,8 +99,8 @@ export class AppGateway {
   }
 
   /**
-   * Notifies every app of each affected pool, because a peer whose pass has ended may have closed its socket but kept
-   * its peer connections.
+   * Handles a change of a pool or an account by notifying all apps in the affected pools. Each app must recheck its
+   * peers, because a peer with a revoked pass may have closed its socket but kept its WebRTC connections.
    */
   async #changed([, chain]: Ref): Promise<void> {
     const id = toHex(chain);

@@ -1,5 +1,5 @@
-// Serves the socket of one app. The class is separate from Session, so an app can never reach the handlers of device
-// frames.
+// Serves the socket of one third-party app, which authenticates with a pass: a credential signed by a member's device.
+// The class is separate from Session, so an app can never reach the handlers of device frames.
 
 import { randomBytes } from 'node:crypto';
 import { SerialQueue } from '@rockpool/async/serial-queue';
@@ -72,7 +72,7 @@ export class AppSocket {
   readonly #ports: AppPorts;
   readonly #nonce = new Uint8Array(randomBytes(32));
   readonly #frames = new TokenBucket(APP_FRAME_LIMIT);
-  /** The pass is set as soon as the app asks to enter, so that no change of the directory is missed while the pass is checked. */
+  /** Is set before the pass is verified, so that a revocation during the verification is not missed. */
   pass: AppPass | undefined;
   #occupant: Occupant | undefined;
   /** Pass checks and answers run one at a time. */
@@ -116,7 +116,7 @@ export class AppSocket {
     else this.end(read.code === 'PROTOCOL_TOO_LARGE' ? 'APP_TOO_LARGE' : 'APP_VERSION');
   }
 
-  /** Ends the socket if its pass has ended. With `changed`, the app is told to check its peers' passes too. */
+  /** Closes the socket if its pass is invalid. With `changed`, the app is told to check its peers' passes too. */
   check(update?: 'changed'): void {
     const { pass } = this;
     if (pass === undefined || this.#isStale) return;
@@ -211,8 +211,8 @@ export class AppSocket {
     );
     if (first === undefined || first.code === 'APP_PASS_EXPIRED') return first?.code;
     if (first.code === 'APP_PASS_ENDED' && this.#occupant !== undefined) return first.code;
-    // An app deletes a pass that is refused, so the node catches up and checks again first. This node may lag, be cut
-    // off, or be waiting for chain entries that a restore has lost.
+    // An app deletes a refused pass, so this node catches up with the Raft log and checks again before it refuses. It
+    // may lag, be cut off, or be waiting for clients to return chain entries that a restore has lost.
     const caughtUp = await withCluster(async () => {
       const options = { timeoutMs: CATCH_UP_TIMEOUT_MS };
       await Promise.all(

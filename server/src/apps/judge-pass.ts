@@ -1,4 +1,4 @@
-// Decides whether an app pass is valid according to this node's state.
+// Decides from this node's state whether a pass, the credential with which an app enters a pool, is valid.
 
 import { findDevice, toHex } from '@rockpool/protocol';
 import {
@@ -33,7 +33,8 @@ export async function judgePass(
     return refuseApp('APP_PASS_INVALID', 'its pool, device or signature is unknown');
   const valid = validateAppPass(pass, { realm, pool, user }, nowMs());
   if (!valid.ok) return valid;
-  // After a restore, `members` also omits users whose removal has not yet been returned to the chain.
+  // After a restore, a client may have returned a lost removal that is not in the pool's chain yet. `members` already
+  // omits the removed user.
   if (isSuspended || isEnded || !members?.has(toHex(pass.user[1])))
     return refuseApp('APP_PASS_ENDED', 'it was ended, or its account is suspended');
   return undefined;

@@ -1,5 +1,5 @@
-// [APP-32] Tells the approval page whether an origin is allowed. The route reveals nothing new, because an app's socket
-// tells anybody the same.
+// [APP-32] Tells the page on which a member approves an app whether the app's origin is allowed. This is no secret:
+// anybody can learn the same by opening an app's WebSocket.
 
 import { APP_ORIGIN_PATH } from '@rockpool/protocol/app';
 import type { FastifyInstance } from 'fastify';

@@ -1,9 +1,9 @@
-// Drops accounts that an invite admitted but that joined no pool within an hour, in the groups that this node leads. An
-// account must never be dropped while its join is still in progress, so four things are checked first:
+// Deletes accounts that were created with an invite but joined no pool within an hour, in the Raft groups that this
+// node leads. An account must never be deleted while its join is in progress, so four things are checked first:
 // - no pool accepts the join any more (the join command carries its own deadline);
 // - this node has applied everything that was committed before, in every group (a barrier ensures it);
-// - the pool that vouches for the account has no branches (after a restore), one of which may contain the join;
-// - no outbox contains the message that completes the join.
+// - the inviting pool has no pending branches (histories that clients returned after a restore) that may hold the join;
+// - no outbox contains the message between shards that completes the join.
 
 import { type Ref, toHex } from '@rockpool/protocol';
 import { earliestDropMs } from '../directory/apply-user.ts';
@@ -16,11 +16,11 @@ import { type RepeatedTask, type RepeatOptions, repeatOnLeader } from './repeat-
 
 const PAUSE_MS = 60_000;
 const ACCOUNTS_PER_SCAN_MAX = 256;
-/** A longer outbox indicates a failure in the cluster, so no account is dropped until the outbox is shorter. */
+/** A longer outbox indicates a failure in the cluster, so no account is deleted until the outbox is shorter. */
 const OUTBOX_ROWS_MAX = 10_000;
 
 export interface AccountSweepOptions extends RepeatOptions {
-  /** The wall clock only decides when to submit the command; the Raft log's time decides whether the account is dropped. */
+  /** The wall clock only decides when to submit the deletion; the Raft log's time decides whether it takes effect. */
   readonly nowMs: () => number;
 }
 
@@ -37,10 +37,7 @@ interface OverdueAccount extends PendingAccountRow {
   readonly user: Ref;
 }
 
-/**
- * Yields page by page, so that accounts that have to stay until a branch is chosen do not delay the dropping of other
- * accounts.
- */
+/** Yields all pages, so that accounts that cannot be deleted yet do not block the accounts that sort after them. */
 async function* overdueAccounts(
   { cluster, nowMs }: AccountSweepOptions,
   group: number,
@@ -67,8 +64,8 @@ async function drop(
   isStopped: () => boolean,
 ): Promise<void> {
   const { cluster, onFailure } = options;
-  // The branches must be read before the outbox. Choosing a branch deletes the branch and puts messages about its joins
-  // into the outbox, so in this order a joining account is found in one place or the other.
+  // After a restore, a join may be in a branch: lost chain entries that a client has returned. Accepting the branch
+  // moves the join to the outbox, so branches must be read first. In the other order the join could be missed in both.
   const candidates = await withoutBranches(options, late);
   const joining = await usersWithPendingJoins(cluster);
   for (const user of candidates) {
@@ -82,7 +79,7 @@ async function drop(
   }
 }
 
-/** Returns the users whose pool is neither collecting lost chain entries nor waiting for a branch to be chosen. */
+/** Omits the users whose pool is still recovering lost chain entries after a restore, which may include their join. */
 async function withoutBranches(
   { cluster, nowMs }: AccountSweepOptions,
   late: readonly OverdueAccount[],

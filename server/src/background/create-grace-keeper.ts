@@ -1,7 +1,7 @@
-// Starts and ends the grace period of every group that this node leads. The period begins once the group has a leader;
-// when it is over, a branch is chosen for each chain that collected lost entries. This node's clock only decides when
-// to submit the commands; the Raft log's time decides whether they take effect, so two nodes that both believe they
-// lead do no harm.
+// Starts and ends the grace period, the time after a restore in which clients return lost chain entries, for every Raft
+// group that this node leads. The period begins once the group has a leader. Afterwards each chain continues with one
+// of the returned histories (branches). This node's clock only decides when to submit the commands; the Raft log's time
+// decides whether they take effect, so two nodes that both believe they lead do no harm.
 
 import { tipsOf } from '../directory/branch-rows.ts';
 import { encodeCommand } from '../directory/commands.ts';
@@ -41,7 +41,10 @@ async function settleChains(
   }
 }
 
-/** Encodes the command that settles a chain on the branch that ends in `tip`. Without `tip`, the nodes choose the branch by their rule. */
+/**
+ * Encodes the command that continues a chain with the branch whose last entry has the hash `tip`. Without `tip`, the
+ * state machine chooses the branch.
+ */
 export function encodeSettleChain({ ref, branches }: CollectedChain, tip?: Uint8Array): Uint8Array {
   const { chain, links: chainEntries } = branches;
   return encodeCommand({

@@ -1,5 +1,5 @@
-// Starts a node's background work: delivering messages between shards, dropping accounts that joined no pool, and
-// ending grace periods.
+// Starts a node's background work: delivering messages between shards, deleting accounts that joined no pool, and
+// ending the grace period after a restore, in which clients return lost changes.
 
 import type { Cluster } from '@rockpool/cluster';
 import type { Timers } from './background-cluster.ts';

@@ -5,7 +5,7 @@ import { bech32 } from '@scure/base';
 /** Setting ROCKPOOL_BACKUP_KEY to this value turns encryption off, even if other nodes have a key. */
 export const NO_BACKUP_KEY = 'none';
 
-/** The Bech32 checksum makes this check fail for a key with a mistyped character too. */
+/** Also rejects a key with a mistyped character, because decoding verifies the Bech32 checksum. */
 export function isPublicKey(text: string): boolean {
   return bech32.decodeUnsafe(text)?.prefix === 'age';
 }

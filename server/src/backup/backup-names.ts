@@ -28,7 +28,7 @@ export function dailyName(realm: string, day: number, isEncrypted: boolean): str
   return `rockpool-${realm.slice(0, REALM_DIGITS)}-${date}.backup${isEncrypted ? '.age' : ''}`;
 }
 
-/** Adds the time of day to a daily backup's name. Daily backups never replace or delete a file with such a name. */
+/** Adds the time of day to a daily backup's name. A file with such a name is never overwritten or pruned. */
 export function permanentName(name: string, madeMs: number): string {
   const time = new Date(madeMs).toISOString().slice(11, 19).replaceAll(':', '');
   return name.replace('.backup', `-${time}.backup`);

@@ -1,5 +1,5 @@
-// Provides the key that encrypts this node's backups. A node without its own key adopts another node's key and stores
-// it in its data directory, so that backups stay encrypted while the other node is away, and after it is removed.
+// Provides the public key that encrypts this node's backups. A node with no key in its settings copies another node's
+// key into its data directory, so that backups stay encrypted even if that node is down or removed.
 
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -53,8 +53,8 @@ export interface DailyBackupsOptions {
   };
   readonly backup: (isEncrypted: boolean) => ReturnType<Cluster['backup']>;
   /**
-   * The time when this node was created, restored or recovered. Older backups may belong to a former cluster of the
-   * same realm and contain more than this cluster, so they are never replaced or deleted.
+   * The time when this node was created, restored or recovered. Older backups are never replaced or deleted, because
+   * they may come from the cluster before a restore, and hold data that this cluster lacks.
    */
   readonly createdMs: number;
   readonly directory: string;
@@ -74,7 +74,7 @@ export class DailyBackups {
   #writtenFor: string | undefined;
   #behindSinceMs: number | undefined;
   #failure: string | undefined;
-  /** Says why and since when the mailbox's mirror of the pool backups in this folder is incomplete. */
+  /** The mailbox copies the pool backups into the same folder. Says why and since when that copy is incomplete. */
   #mirror: { readonly fault: string; readonly sinceMs: number } | undefined;
   #timer: NodeJS.Timeout | undefined;
   #running: Promise<void> = Promise.resolve();
@@ -120,8 +120,8 @@ export class DailyBackups {
   }
 
   /**
-   * Writes today's backup if it is missing or out of date. Then encrypts older unencrypted backups, or removes their
-   * push keys.
+   * Writes today's backup if it is missing or out of date. Then encrypts older unencrypted backups, or, if there is no
+   * backup key, removes the secret Web Push keys from them.
    */
   async check(): Promise<void> {
     const { cluster, directory, key, nowMs, createdMs, log } = this.#options;
@@ -159,8 +159,8 @@ export class DailyBackups {
   }
 
   /**
-   * Writes a backup that is never replaced or deleted, unless the cluster version rises before the backup can start. A
-   * failure is logged and not thrown.
+   * Writes a permanent backup before the cluster version is raised. Does nothing if the version rises before the backup
+   * can start. A failure is logged and not thrown.
    */
   writeBeforeRise(): Promise<void> {
     return this.#permanentBackups.run(() => this.#writeBeforeRise());
@@ -197,7 +197,7 @@ export class DailyBackups {
     // Listing the existing backups needs no majority, so it happens before the cluster is ready. An unreadable folder
     // is reported later, by `check`.
     await this.#list(dayOf(nowMs())).catch(() => {});
-    // If the cluster has failed, onFatal reports the reason.
+    // An error is ignored here, because the node's `onFatal` callback reports a failure of the cluster.
     const isReady = await Promise.resolve(cluster.ready())
       .then((ready) => ready && key.learn())
       .catch(() => false);
@@ -212,8 +212,8 @@ export class DailyBackups {
   }
 
   /**
-   * Returns the backups in the folder, newest first. Also records when the newest backup was made, and the fault that
-   * the mailbox reports for its mirror.
+   * Returns the backups in the folder, newest first. Also records when the newest backup was made, and whether the
+   * mailbox has failed to copy the pool backups into the folder.
    */
   async #list(today: number): Promise<readonly Listed[]> {
     const { cluster, directory, nowMs } = this.#options;

@@ -1,11 +1,11 @@
-// Builds the command that opens the grace period after a restore.
+// Builds the command that opens the grace period: the time after a restore in which clients return lost chain entries.
 
 import { randomBytes } from 'node:crypto';
 import type { RecoveryOpening } from '@rockpool/cluster';
 import { encodeCommand } from '../directory/commands.ts';
 import { convertToOffers } from '../directory/convert-to-offers.ts';
 
-/** Returns the first command for the log of every shard, which opens the grace period. */
+/** The returned command becomes the first entry in the Raft log of every restored shard. */
 export function graceOpening(graceMs: number): { readonly opening?: RecoveryOpening } {
   if (graceMs === 0) return {};
   const grace = new Uint8Array(randomBytes(16));

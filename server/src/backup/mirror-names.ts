@@ -1,5 +1,5 @@
-// Names the mirror of pool backups that a mailbox keeps in the folder of the daily backups, and the file that tells
-// nodes and commands that the mirror is incomplete.
+// A mailbox keeps a copy (mirror) of the pool backups in the folder of the daily cluster backups. This module names the
+// mirror's subfolder, and the file that tells nodes and commands that the mirror is incomplete.
 
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';

@@ -1,6 +1,6 @@
-// Protects the unencrypted backups in the folder. If the node has a backup key, the backups are encrypted. Otherwise
-// the push keys, which 0.5.0 wrote into backups, are removed. The files keep their modification times, by which backups
-// of a former cluster are recognised.
+// Protects the unencrypted backups in the backup folder: encrypts them if the node has a backup key, and otherwise
+// removes the push keys that 0.5.0 wrote into them. The files keep their modification times, because those show which
+// backups predate this node's creation or restore and must never be deleted.
 
 import type { ReadStream } from 'node:fs';
 import { open, readdir, rm, stat } from 'node:fs/promises';

@@ -1,4 +1,4 @@
-// `rockpool audit`: shows who changed what by a command at the nodes of this machine.
+// `rockpool audit`: prints the audit logs of this machine's nodes, which record who ran which command.
 
 import { accessSync, constants } from 'node:fs';
 import { command } from '@rockpool/cli';

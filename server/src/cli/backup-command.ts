@@ -89,7 +89,7 @@ function standardOutput({
       'a terminal would damage the backup: lead the output into a file or pipe, and give docker compose exec the option -T',
     );
   }
-  // A closed pipe shows up as a request to stop the command, a moment after the write.
+  // Writing to a closed pipe does not throw. Instead `stopped` resolves a moment later, so each write checks for that.
   const ended = stopped.then(() => true);
   return async (bytes) => {
     await terminal.write?.(bytes);

@@ -1,5 +1,5 @@
-// `rockpool branches`: after a restore, devices may bring back two histories of one account or pool. Where no rule decides between
-// them, the operator chooses here.
+// `rockpool branches`: after a restore, devices may return conflicting histories (branches) of one account or pool.
+// If the nodes cannot choose one automatically, the operator chooses with this command.
 
 import { command } from '@rockpool/cli';
 import { askBranches, ControlError, sendBranchChoice } from '../control/control-client.ts';

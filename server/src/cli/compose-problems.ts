@@ -56,7 +56,7 @@ function composeMailboxProblems(env: Environment): readonly string[] {
     return [
       'ROCKPOOL_MAILBOX_MACHINE is only for a cluster of several machines (docs/operating/other-ways.md)',
     ];
-  // ROCKPOOL_MAILBOX is blanked here, because SHARED_VALUES checks that variable more strictly.
+  // ROCKPOOL_MAILBOX is blanked here, because SERVICE_SETTING_CHECKS checks that variable more strictly.
   return mailboxProblems({ ...env, ROCKPOOL_MAILBOX: '' });
 }
 
@@ -89,8 +89,8 @@ function readIfExists(path: string): string {
 }
 
 /**
- * Checks the settings that services other than the nodes read. Each function returns the rest of the sentence "NAME is
- * …", or undefined for a valid value.
+ * Validators for the settings that other services, such as the reverse proxy, read. Each returns the text that follows
+ * "NAME is " in the error message, or undefined for a valid value.
  */
 const SHARED_VALUES: Readonly<Record<string, (value: string) => string | undefined>> = {
   ROCKPOOL_HOST: hostProblem,

@@ -35,14 +35,14 @@ export const configCommand = command({
   },
   notes: 'Starts nothing. Exit code 1 if a node or the mailbox would refuse the settings.',
   async run({ env, terminal, options: { json = false, dotenv } }) {
-    // The option is not called "--env-file", because Node would consume that option in any position.
+    // --dotenv is not called --env-file, because Node.js takes that option for itself anywhere on the command line.
     const loaded = loadConfig(env);
     const found = [
       ...(dotenv === undefined ? mailboxProblems(env) : composeProblems(dotenv, env)),
       ...webhookProblems(webhookOfCompose(env)),
       ...(loaded.ok ? relayProblems(loaded.config, env, dotenv) : loaded.problems),
     ];
-    // The compose file builds a STUN address from the host name, so a wrong name would count twice.
+    // The compose file builds the STUN URL from the host name, so an invalid host name would be reported twice.
     const isHostWrong = dotenv !== undefined && found.some((it) => it.startsWith('ROCKPOOL_HOST '));
     const problems = [...new Set(found)].filter(
       (it) => !isHostWrong || !it.startsWith('ROCKPOOL_STUN_URLS '),

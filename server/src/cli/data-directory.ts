@@ -24,9 +24,8 @@ export function dataDirectory(env: Environment, option: string | undefined): str
 }
 
 /**
- * Returns the data directory for commands that ask a running node. Among several nodes, chooses a node that answers,
- * preferably one that is ready and is not the subject of the command. `about` has the names or ids of the command's
- * subjects.
+ * Returns the data directory for commands that query a running node. Among several nodes it chooses one that answers,
+ * preferably a ready one. It avoids the nodes whose names or ids are in `about`, such as a node that is being removed.
  */
 export async function runningNodeDirectory(
   env: Environment,

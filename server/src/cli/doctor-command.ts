@@ -17,7 +17,7 @@ import { commandFor, type PublicService, publicFindings, usualStunUrl } from './
 
 /** Docker and Podman each put one of these files into every container. */
 const CONTAINER_FILES = ['/.dockerenv', '/run/.containerenv'];
-/** deploy/guard creates this file while the services run with the previously accepted settings. */
+/** deploy/guard creates this file when it refuses new settings and runs the services with the last accepted ones. */
 const FALLBACK_FILE = '/settings/fallback';
 
 export const doctorCommand = command({

@@ -125,7 +125,7 @@ function reverseProxyFindings(
   return [{ check: 'certificate', tone: 'bad', words: `no HTTPS at ${at}`, remedy }];
 }
 
-/** Matching clocks are not reported as good, because both clocks may belong to the same machine. */
+/** Compares the server's clock with the local one. A match is not reported, because both may be the same clock. */
 function wrongClock({ place, clockOffMs }: ReverseProxyAnswer): readonly Finding[] {
   if (Number.isNaN(clockOffMs) || clockOffMs <= CLOCK_OFF_MAX_MS) return [];
   const words = `the clock at ${place.address} differs from that of this computer by ${durationOf(clockOffMs)}`;

@@ -13,7 +13,7 @@ const SHARED_PREFIX = /^(MACHINES?|RELAY|STUN)_/i;
 /** A name with more wrong, missing or added letters than this is treated as unrelated, not as a misspelling. */
 const EDITS_MAX = 2;
 const COMPOSE_NAMES = ['COMPOSE_FILE', 'COMPOSE_PROJECT_NAME'];
-/** The compose file of this version passes on all of these mailbox variables. */
+/** This version's compose file passes on all of these, so one that does not arrive indicates an outdated file. */
 const MAILBOX_VARIABLE_NAMES: readonly string[] = Object.values({
   ...MAILBOX_VARIABLES,
   ...BUCKET_VARIABLES,

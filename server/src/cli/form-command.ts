@@ -1,4 +1,5 @@
-// `rockpool form`: gives waiting nodes a one-time permission to found a cluster, either empty or from a backup.
+// `rockpool form`: permits empty nodes, which wait for this command, to bootstrap a cluster once: a new one, or one
+// restored from a backup.
 
 import { resolve } from 'node:path';
 import { command, type Terminal, UsageError } from '@rockpool/cli';

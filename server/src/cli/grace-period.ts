@@ -1,5 +1,5 @@
-// Parses the --grace option of `restore` and `recover`, and builds the texts that commands print about the grace
-// period.
+// Parses the --grace option of `restore` and `recover`, and builds the texts about the grace period: the time in which
+// the cluster refuses new changes and collects lost ones from devices.
 
 import { UsageError } from '@rockpool/cli';
 import { GRACE_MAX_MS } from '@rockpool/protocol';

@@ -49,14 +49,14 @@ export const initCommand = command({
       terminal.out(
         `There is no node in ${joinWithAnd(empty)}. New ones join the cluster when they start.`,
       );
-      // Mostly empty directories only get a hint and no refusal, because a single node that grows into a cluster looks
-      // the same.
+      // If most directories are empty, their data may be lost. This is only a warning, because a single node that is
+      // being expanded to a cluster looks the same.
       if (empty.length > present.length)
         terminal.out(`If they have lost their data, they cannot join: see ${COMPOSE_LOSS_PAGE}.`);
       return 0;
     }
-    // A missing minority is not a failure: a service would then start no node, although two of three nodes are a
-    // working cluster.
+    // The command succeeds if most nodes exist. A failure would keep the service from starting any node, although two
+    // of three nodes are a working cluster.
     if (present.length > empty.length) {
       if (empty.length > 0) terminal.error(partialClusterMessage(empty));
       terminal.out(`The cluster in ${data} exists already; nothing to do.`);
@@ -88,8 +88,8 @@ async function newClusterProblem(
     readonly 'if-first'?: boolean | undefined;
   },
 ): Promise<string | undefined> {
-  // This check comes first, because the restore that the next message suggests would also create a second cluster next
-  // to a running one.
+  // A running cluster is checked for first. Otherwise `formerClusterSign` might advise a restore, which would create a
+  // second cluster next to the running one.
   const second = options['if-first'] && (await secondClusterProblem(publicOriginOf(env)));
   if (second) return second;
   const sign = options.new ? undefined : await formerClusterSign(env, data, options.nodes);
@@ -109,7 +109,7 @@ function publicOriginOf(env: Environment): string {
   return loaded.config.publicOrigin;
 }
 
-/** The operator may have lost a disk, so the message must not advise them to delete the rest and start over. */
+/** The operator may have lost a disk, so the message must not advise deleting the remaining nodes and starting over. */
 function partialClusterMessage(empty: readonly string[]): string {
   return [
     `There is no node in ${joinWithAnd(empty)}, but there is one in the other directories. Nothing was created.`,

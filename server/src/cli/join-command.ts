@@ -12,7 +12,6 @@ import { isInCompose } from '../turn/compose-services.ts';
 import { dataDirectory } from './data-directory.ts';
 import { writeRelay } from './write-relay.ts';
 
-/** A cluster has at most this many nodes. */
 const NODES_MAX = 64;
 /** This file in the data directory stores the digest of the token with which the node joined. */
 const TOKEN_FILE = 'joined-by';

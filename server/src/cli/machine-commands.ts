@@ -1,4 +1,4 @@
-// Gives the commands on an all-in-one machine the settings of its node, so that they need no options.
+// On an all-in-one machine, runs each command with the settings of the local node, so that it needs no options.
 
 import type { Subcommand } from '@rockpool/cli';
 import { missingOnMachine } from '../launcher/machine/machine-check.ts';

@@ -1,5 +1,5 @@
-// `rockpool may-stop`: tells a script such as deploy/apply whether the cluster keeps its majority without a node,
-// or without its whole machine or zone, and whether another machine has the mail.
+// `rockpool may-stop`: tells a script such as deploy/apply whether a node, or its whole machine or zone, can be stopped
+// safely: the cluster must keep its majority, and another machine must have a copy of the mailbox's data.
 
 import { setTimeout as pause } from 'node:timers/promises';
 import { command } from '@rockpool/cli';
@@ -65,7 +65,7 @@ async function problemAt(
     const status = await askStatus(dataDir);
     const [problem, only] = [judge(status.cluster), onlyCopyAt(status, status.cluster.self)];
     if (problem !== undefined) return { problem };
-    // If no standby could copy the mail, waiting would not help, so the node may stop.
+    // Without a standby no second copy of the mail can be made, so waiting would not help and the node may stop.
     if (!only?.hasStandby) return {};
     return { problem: refusalFor(only), ...(only.isCopied && { copying: only.words }) };
   } catch (error) {
@@ -81,8 +81,8 @@ async function problemAt(
 }
 
 /**
- * Returns a message only if this node is needed for a majority while other voters are away. If all voters are up (even
- * fewer than three), or the majority is already lost, waiting would not help.
+ * Returns a message if stopping this node would lose the majority because other voters are down. Stopping is allowed if
+ * all voters are up (even fewer than three) or the majority is already lost, because waiting would not help then.
  */
 function majorityProblem({ self, peers, groups }: ClusterStatus): string | undefined {
   const away = awayOf(peers);

@@ -1,4 +1,5 @@
-// Verifies and restores a mailbox's mirror of the pool backups, for `rockpool verify` and `rockpool restore`.
+// Verifies and restores the mirror, for `rockpool verify` and `rockpool restore`. The mirror is the copy of the pool
+// backups that a mailbox keeps in the folder of the daily backups.
 
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -16,8 +17,8 @@ import { BackupProgress, sizeOf } from './backup-progress.ts';
 const DAMAGED_NAMED_MAX = 10;
 const LARGEST_NAMED_MAX = 5;
 /**
- * Operators know an account by its slot followed by this many hex digits. Object names lack the slot, so only these
- * digits are shown.
+ * The account id that operators see is the account's slot followed by this many hex digits. The names of backup objects
+ * lack the slot, so only these digits are shown.
  */
 const ACCOUNT_DIGITS = 12;
 const KIND_WORDS = {

@@ -1,4 +1,5 @@
-// `rockpool neighbours`: runs the service of deploy/machines.yml that passes clients on to another machine.
+// `rockpool neighbours`: runs the service in deploy/machines.yml that forwards clients to another machine while no
+// local node is ready.
 
 import { command, readPort, UsageError } from '@rockpool/cli';
 import { openNeighbours } from '../neighbours/neighbours.ts';

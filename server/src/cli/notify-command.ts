@@ -1,4 +1,5 @@
-// `rockpool notify`: signs and forwards the pushes of clusters whose nodes should not talk to push services themselves.
+// `rockpool notify`: runs a service that signs and forwards Web Push messages, for clusters whose nodes should not
+// contact the browsers' push services themselves.
 
 import { randomBytes } from 'node:crypto';
 import { existsSync, writeFileSync } from 'node:fs';

@@ -11,8 +11,8 @@ export interface OnlyCopy {
   /** A standby is copying at the moment, so waiting helps. */
   readonly isCopied: boolean;
   /**
-   * The machine's mailbox is not the active mailbox, and still has backups to hand over. The handover needs a node on
-   * that machine that is a member of the cluster.
+   * The machine's mailbox is a standby that must still transfer backups to the active mailbox. The transfer works only
+   * while a node on that machine is a member of the cluster.
    */
   readonly isFormer: boolean;
 }

@@ -42,7 +42,7 @@ export const restoreCommand = command({
     const dataDirs = nodes.map((node) => (single ? data : nodeDirectory(data, node.name)));
     const progress = new BackupProgress(terminal);
     const file = resolve(name);
-    // The mirror's code is imported on demand, because the other commands do not need it.
+    // The code that restores pool backups is imported on demand, because the other commands do not need it.
     const { isMirror, mirrorIn, restoreLine, restoreMirror } = await import(
       './mirrored-backups.ts'
     );

@@ -42,7 +42,7 @@ export const statusCommand = command({
   },
 });
 
-/** Callers must read the STUN counters first, because the probe itself is counted. */
+/** Probes the local STUN server. Callers must read its request counters first, or they would include this probe. */
 async function isAnswering({ addresses: [address = ''], port }: StunStatus): Promise<boolean> {
   const host = OWN_ADDRESS.get(address) ?? address;
   return (await probeStun({ host, port, timeoutMs: STUN_TIMEOUT_MS })).ok;

@@ -108,13 +108,13 @@ function placeText({ machine, zone }: Place): string {
 
 function nextLine(status: NodeStatus): string {
   const steps = nextSteps(status);
-  // Without a quorum, this node cannot know whether other machines have copies.
+  // Without a quorum, this node cannot know whether other machines have copies of the mailbox's data.
   const hasQuorum = status.cluster.groups.some(({ leader }) => leader !== undefined);
   const failingServices = (status.services ?? []).filter(({ trouble: error }) => error);
   const step =
     [
-      // Health findings come first, because a full disk is often the reason why only one copy exists, and has the more
-      // useful remedy.
+      // A failing service comes first: a full disk is often why the mailbox's data has only one copy, so its remedy is
+      // the more useful one.
       ...(hasQuorum ? failingServices.flatMap(healthFindings) : []),
       ...(hasQuorum ? copyFindings(status.services ?? []) : []),
       ...steps,
@@ -154,7 +154,7 @@ function groupsByState(cluster: ClusterStatus): readonly (readonly GroupStatus[]
   return [...byWords.values()];
 }
 
-/** Groups with the same result share one paragraph. Numbers such as indexes may differ between those groups. */
+/** Returns the key by which Raft groups are merged into one paragraph. It omits their terms and applied indexes. */
 function stateOf(group: GroupStatus, cluster: ClusterStatus): string {
   const followers = group.followers.map((follower) => followerText(follower, group, cluster));
   return [roleText(group, cluster), membersOf(group, cluster), ...followers].join('|');

@@ -41,8 +41,8 @@ const declared = command({
 export const upCommand: Subcommand = {
   ...declared,
   async run(context) {
-    // Options that npm has consumed are checked before parsing, because the value of such an option would be refused as
-    // a stray argument.
+    // Without `--`, npm takes an option for itself and passes on only its value. This is checked before parsing, which
+    // would report that value as a stray argument.
     refuseOptionsKeptByNpm(context.env);
     return declared.run(context);
   },

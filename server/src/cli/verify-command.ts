@@ -34,7 +34,7 @@ export const verifyCommand = command({
     let path = resolve(name);
     const progress = new BackupProgress(terminal);
     try {
-      // The mirror's code is imported on demand, because the other commands do not need it.
+      // The code that verifies pool backups is imported on demand, because the other commands do not need it.
       const { isMirror, mirrorIn, verifyMirror } = await import('./mirrored-backups.ts');
       if (isMirror(path)) return await verifyMirror(terminal, path);
       if ((await stat(path)).isDirectory()) path = await newestIn(path);

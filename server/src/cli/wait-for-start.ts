@@ -7,12 +7,12 @@ import { isStarting, takesCommands } from '../control/start-signal.ts';
 import { nodeDirectories, runningNodeDirectory } from './data-directory.ts';
 
 const START_MAX_MS = 300_000;
-/** A node that looks stopped gets this much time, because a starting node looks the same until its program has loaded. */
+/** How long to wait for a node that appears stopped. A starting node appears stopped until its code has loaded. */
 const LOADING_MAX_MS = 15_000;
 const POLL_MS = 250;
 const PROGRESS_EVERY_MS = 15_000;
 
-/** A command that also works without a majority needs only a node that answers. */
+/** The state of the node that a command waits for. `answering` is enough if the command works without a majority. */
 type Need = 'ready' | 'answering';
 
 /**

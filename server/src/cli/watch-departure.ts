@@ -1,5 +1,6 @@
-// Waits until another machine has a node's mail, and shows the progress while the node leaves its cluster's Raft
-// groups. Once the removal has begun, the cluster completes it even if this command is interrupted.
+// Runs the removal of a node. First waits until the mailbox data on its machine has been copied to another machine,
+// then shows the progress while the node leaves the Raft groups. Once the removal has begun, the cluster completes it
+// even if this command is interrupted.
 
 import { setTimeout } from 'node:timers/promises';
 import type { Terminal } from '@rockpool/cli';
@@ -13,8 +14,8 @@ import { progressLine } from './progress-line.ts';
 const POLL_INTERVAL_MS = 500;
 const TIMEOUT_MS = 600_000;
 /**
- * This many polls without a copy in progress are tolerated, because a standby that has just started needs a moment to
- * reach the active mailbox.
+ * The command gives up after this many polls in which no standby was copying the mailbox's data. A standby that has
+ * just started needs a moment to reach the active mailbox.
  */
 const FAULTY_POLLS_MAX = 30;
 
@@ -60,8 +61,8 @@ export async function watchDeparture(departure: Departure): Promise<number> {
       status = await setTimeout(POLL_INTERVAL_MS).then(() => askStatus(data));
     }
     const node = await ask();
-    // This check happens before the node has left, because afterwards the other nodes may forget a mailbox that is
-    // silent.
+    // This must be checked before the node has left. Afterwards the other nodes may stop listing its machine's mailbox
+    // if that mailbox does not answer.
     const onlyCopy = findOnlyCopy();
     const untilMs = performance.now() + TIMEOUT_MS;
     for (;;) {

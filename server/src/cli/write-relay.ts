@@ -6,7 +6,10 @@ import { replaceFile } from '../replace-file.ts';
 import { writeRelayFiles } from '../turn/write-relay-files.ts';
 import { printProblems } from './config-command.ts';
 
-/** RELAY_SECRET is the secret of the relays on other machines, or of the operator's TURN servers. Returns false if a relay is wanted but a setting is wrong. */
+/**
+ * Returns false if a relay is wanted but a setting is invalid. RELAY_SECRET, if set, is the secret shared with the
+ * relays on other machines or with the operator's own TURN servers.
+ */
 export function writeRelay(env: Environment, terminal: Terminal): boolean {
   const loaded = loadConfig(env);
   if (loaded.ok && loaded.config.relay !== undefined) {

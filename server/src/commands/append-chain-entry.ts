@@ -106,9 +106,9 @@ async function refusalAboveDevices(
 }
 
 /**
- * During the grace period a chain accepts no new entries, but somebody whose device was stolen cannot wait. A revoking
- * entry is therefore collected like a lost entry: it applies to connections at once, and wins over the branches of the
- * signers that it revokes.
+ * During the grace period after a restore, chains accept no new entries, and only collect lost ones. Revoking a stolen
+ * device cannot wait, so a revocation is submitted as if it were a lost entry. It cuts off the revoked signer at once,
+ * and later wins over any competing history in which that signer has signed.
  */
 async function collectChainEntry(
   context: CommandContext,
@@ -152,8 +152,8 @@ function isAppended(state: UserState | undefined, hash: Bytes): boolean {
 }
 
 /**
- * During the grace period, refuses the chain entries that the state machine would refuse, to keep them out of the Raft
- * log. New chains and repeated entries are accepted.
+ * While a restored cluster collects lost entries (the grace period), refuses new entries for existing chains. The state
+ * machine would refuse them too, but this keeps them out of the Raft log. A repeat of the chain's head is allowed.
  */
 function refusalInGrace(
   grace: GraceRow | undefined,
@@ -205,8 +205,8 @@ async function proposePoolChainEntry(
   const early = refusalInGrace(grace, state, hash, nowMs());
   if (early !== undefined) return early;
   const refusal = refusalForPoolChainEntry(context, state, account.state, author, envelope);
-  // Two refusals are left to the state machine. A conflict may be with this same entry, if the first answer was lost,
-  // and the state machine can also validate against an older head of the author's chain.
+  // In two cases the entry is submitted anyway, and the state machine decides. CHAIN_CONFLICT may be a retry of an
+  // entry that is already appended. An entry that cites an older head of its author's chain can be checked only there.
   const isLeftToApply = refusal === OTHER_HEAD || refusal?.code === 'CHAIN_CONFLICT';
   if (refusal !== undefined && !isLeftToApply) return refusal;
   const range = { user: author.user, from: (known?.seq ?? -1) + 1, last: author.head[0] };

@@ -1,6 +1,6 @@
-// Checks whether an account may create or join one more pool. An account that was admitted by an invite must join a pool before it may
-// create one; otherwise one invite could lead to many permanent accounts. Its first join carries a deadline, so that the account is
-// never dropped while it joins.
+// Checks whether an account may create or join one more pool. An account that was created with an invite is pending,
+// and is deleted unless it joins a pool in time. It must join before it may create a pool; otherwise one invite could
+// yield many permanent accounts. Its first join carries a deadline, so that the join cannot race with the deletion.
 
 import {
   accept,
@@ -24,8 +24,8 @@ export interface Account {
 }
 
 export async function readAccount(view: DirectoryView, ref: Ref): Promise<Account> {
-  // Reads start in this order, so the state is never older than the pending row. Otherwise an account that is dropped in between
-  // would look permanent.
+  // `pending` must be read before `state`. In the other order, an account that is deleted between the two reads would
+  // have a state and no pending row, and so look permanent.
   const [pools, pending, state] = await Promise.all([
     view.poolsOf(ref),
     view.pendingAccount(ref),
@@ -53,8 +53,8 @@ export async function checkMembership(
   if (kind === 'pool.join') return accept({ joinBy: pending.since + PENDING_ACCOUNT_MAX_MS });
   // The pool itself is checked, because the user's shard learns of a join a moment after the pool's shard.
   const [members, pool] = [await view.poolMembers(pending.pool), await view.pool(pending.pool)];
-  // [DIR-33] The join must be in the pool's chain. A join that was only collected in a grace period may still be
-  // overruled, and the account dropped.
+  // [DIR-33] The join must be in the pool's chain. After a restore, `members` also has joins that clients have returned
+  // but that may still lose to a conflicting history, in which case the account is deleted.
   return members?.has(toHex(ref[1])) && pool && findMember(pool, ref)
     ? accept({})
     : refuse('AUTH_ADMISSION', 'a new account must first join the pool that it was invited to');

@@ -23,7 +23,7 @@ type Compared = Omit<Extract<ServerFrame, { type: 'chains' }>, 're'>;
 
 /** Chains are read in groups of this size, so that other clients' requests can run between the groups. */
 const READS_AT_ONCE = 16;
-/** The rest of a node's frame is reserved for the indexes of the chains. */
+/** Limits the chain entries in one answer, leaving space in the frame for the indexes that identify the chains. */
 const CHAIN_ENTRIES_BYTES_MAX = 1.75 * FRAME_BYTES_MAX;
 const BYTES_AROUND_ENVELOPE = 32;
 const NO_PAGE: ChainPage = { links: [], more: false };

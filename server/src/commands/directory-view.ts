@@ -81,8 +81,8 @@ export class DirectoryView {
   }
 
   /**
-   * Returns the user's state for authenticating connections, which also applies the revocations that were collected in
-   * the grace period.
+   * Returns the user's state for authenticating connections. After a restore, it also applies the revocations that
+   * clients have submitted but that are not in the chain yet.
    */
   async connectingUser(ref: Ref): Promise<UserState | undefined> {
     const [state, branches] = await Promise.all([this.user(ref), this.branches(ref)]);
@@ -94,7 +94,7 @@ export class DirectoryView {
     return ref && this.connectingUser(ref);
   }
 
-  /** Returns the user whose paper key has this hash, unless a chain entry collected in the grace period has replaced the key. */
+  /** Returns the user whose paper key has this hash, unless an entry returned after a restore has replaced the key. */
   async userByPaperKey(hash: Bytes): Promise<UserState | undefined> {
     const state = await userByPaperKey(this.#cluster, hash);
     const branches = state && (await this.branches(state.ref));
@@ -148,12 +148,12 @@ export class DirectoryView {
     return isOverruled(this.#cluster, ref, hash);
   }
 
-  /** Returns the grace period of the Raft group that stores this chain. */
+  /** Returns the grace period (the time after a restore for returning lost entries) of this chain's Raft group. */
   grace(ref: Ref): Promise<GraceRow | undefined> {
     return graceOf(this.#cluster, this.#cluster.groupOf(ref[0]));
   }
 
-  /** Returns the time when all groups accept chain entries again, or undefined if they already do. */
+  /** Returns when all Raft groups accept new chain entries again after a restore, or undefined if they already do. */
   async graceEndMs(): Promise<number | undefined> {
     this.#graces ??= gracesOf(this.#cluster).catch((error: unknown) => {
       this.#graces = undefined;
@@ -162,7 +162,6 @@ export class DirectoryView {
     return lastEndMs(await this.#graces, this.#nowMs());
   }
 
-  /** Drops the cached grace periods. */
   graceChanged(): void {
     this.#graces = undefined;
   }
@@ -269,7 +268,6 @@ export class DirectoryView {
     this.adminsChanged();
   }
 
-  /** Drops the pool's cached members after its chain has changed. */
   poolChanged(ref: Ref): void {
     this.#members.delete(toHex(ref[1]));
   }

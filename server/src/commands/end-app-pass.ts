@@ -1,4 +1,4 @@
-// [APP-5] Handles a device's request to end one of its app passes.
+// [APP-5] Handles a device's request to revoke a pass, the credential that the device has issued to an app.
 
 import { type Bytes, type Ref, type Result, refuse } from '@rockpool/protocol';
 import { APPS_CLUSTER_VERSION } from '../directory/ended-passes.ts';

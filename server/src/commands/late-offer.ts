@@ -1,6 +1,7 @@
-// Handles chain entries that a client offers outside a grace period. The cluster lacks such entries if its data
-// directories were put back from a copy. But anybody can sign an entry and call it lost, so the node appends only
-// revocations that could also be submitted normally. The operator decides about all other entries.
+// Handles an `offer` frame, in which a client returns chain entries that the cluster has lost, when no grace period is
+// open to collect them. This happens if the data directories were rolled back to a copy. Anybody can sign an entry and
+// call it lost, so the node appends only revocations that could also be submitted normally. The operator decides about
+// all other entries.
 
 import { refuseForeignOrigin } from '@rockpool/auth';
 import {
@@ -37,8 +38,8 @@ const NOTHING_NEW = refuse('CHAIN_LATE', 'lost links are no longer collected');
 const ENTRIES_UNKNOWN = refuse('CHAIN_UNKNOWN', 'the cluster lacks these links');
 
 /**
- * [GW-28] Succeeds if the cluster lacked some of the offered chain entries and has appended all that it lacked.
- * `report` tells the operator about each valid lost entry.
+ * [GW-28] Succeeds only if the frame has entries that the cluster lacked, and all of those were appended. `report`
+ * tells the operator about each valid lost entry.
  */
 export function lateOffer(
   context: CommandContext,
@@ -85,7 +86,7 @@ async function hashAt(
   return opened?.ok ? opened.value.hash : undefined;
 }
 
-/** Returns the offered entries, starting with the first entry that is neither in the chain nor in a branch that was overruled. */
+/** Skips the leading entries that the cluster knows: those in the chain, or in a history that it has rejected. */
 async function unknownAmong(
   context: CommandContext,
   frame: OfferFrame,
@@ -99,7 +100,7 @@ async function unknownAmong(
   return [];
 }
 
-/** Returns true if the offered entry follows an entry of the chain, and was valid at the time that the client claims for it. */
+/** Returns true if the client's entry follows an entry of the chain, and was valid at the time the client claims. */
 async function isGenuine(
   context: CommandContext,
   frame: OfferFrame,
@@ -110,8 +111,8 @@ async function isGenuine(
 }
 
 /**
- * Returns true if a grace period that began at this moment would accept the entries. Such a period validates no entry
- * against a time before its own start.
+ * Returns true if the operator could recover these entries by opening a grace period now. That period would validate
+ * them at the current time, so entries that were valid only earlier need a restore instead.
  */
 async function canBeCollected(
   context: CommandContext,
@@ -127,9 +128,9 @@ async function canBeCollected(
 }
 
 /**
- * Validates chain entries as a grace period would that accepts entry times from `lostFrom` on. If the chain has grown
- * without these entries, its newest state stands in for the state that they follow, because a stranger must not be able
- * to make the node replay a chain.
+ * Validates lost chain entries by the rules of a grace period; times before `lostFrom` count as `lostFrom`. If the
+ * chain has grown past the entries' parent, its newest state approximates the parent's state. The exact state would
+ * need a replay of the chain, which a stranger must not be able to trigger.
  */
 async function validate(
   context: CommandContext,
@@ -167,8 +168,8 @@ async function appendIfRevoking(
   const { view, cluster } = context;
   const by = 'author' in opened ? opened.author.user : ref;
   await cluster.barrier(by[0]);
-  // The author's device must still be active. No socket vouches for the signer here, and a pool's entry can cite the
-  // author's chain from before the device was revoked.
+  // The author's device must still be active. The signer is not authenticated on this socket, and a revoked device
+  // could sign a valid pool entry by citing its account's chain from before the revocation.
   if ('author' in opened && !(await view.deviceActive(by, opened.author.device))) return false;
   if (await view.isSuspended(by)) return false;
   const appended = await appendChainEntry(context, by, {

@@ -1,6 +1,6 @@
-// Accepts lost chain entries that a client brings back after a restore or recovery. The entries are signed, so any
-// client may submit them. They are validated here as the state machine will validate them, so that neither invalid nor
-// already known entries reach the Raft log.
+// Handles the `offer` frame, in which a client returns chain entries that the cluster lost in a restore or recovery.
+// They are stored beside the chain as a candidate history (a branch). The entries are signed, so any client may submit
+// them. They are validated here as in the state machine, so that invalid or known entries stay out of the Raft log.
 
 import { refuseForeignOrigin } from '@rockpool/auth';
 import {
@@ -92,8 +92,8 @@ async function userBase(
 }
 
 /**
- * Returns true if the pool's chain or one of its branches contains a join by the user. Such a pool vouches for the lost
- * account.
+ * Returns true if the user has joined the pool, in its chain or in lost entries that clients have returned. An account
+ * that was lost entirely is recreated only if it has joined a pool.
  */
 async function hasJoined({ view }: CommandContext, user: Ref, pool: Ref): Promise<boolean> {
   const members = await view.poolMembers(pool);
@@ -134,8 +134,8 @@ async function offerPool(context: CommandContext, grace: GraceRow, frame: OfferF
 }
 
 /**
- * A lost pool is accepted only if its founder may create a pool now. Otherwise anybody could sign an account and a pool that vouches
- * for it, and one invite would lead to many permanent accounts.
+ * A lost pool is accepted only if its founder may create a pool at present. Otherwise anybody could make up an account
+ * and a pool that it has joined, and one invite would yield many permanent accounts.
  */
 export async function checkFounder(
   { view }: CommandContext,
@@ -175,8 +175,8 @@ function branchContext({ cluster, nowMs }: CommandContext, grace: GraceRow) {
 }
 
 /**
- * Returns the refusal for entries that do not follow the chain's head or a collected branch. The error code says
- * whether this cluster has newer entries of the chain, so that the client knows whether to fetch them.
+ * Returns the refusal for entries whose parent is neither the chain's head nor an entry that a client has returned.
+ * CHAIN_STALE tells the client that the cluster has newer entries, which it should fetch.
  */
 async function refuseUnconnected(
   { view }: CommandContext,

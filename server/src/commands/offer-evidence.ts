@@ -1,5 +1,6 @@
-// Gathers the evidence for lost entries of a pool's chain: first the entries of the authors' chains that this cluster
-// has, with their log times, then the entries that only the client has.
+// To verify the lost pool entries that a client returns, the pool's shard needs evidence: entries of the authors'
+// account chains. This module gathers first those that the cluster has, with their log times, and then those that only
+// the client has.
 
 import {
   type Author,
@@ -28,15 +29,18 @@ interface Offer {
 }
 
 interface OfferAuthors extends AuthorSources {
-  /** The range of the author's chain that must be sent ahead in pieces, and the pool's chain entry that needs this range. */
+  /**
+   * Is set if the evidence is too long for one command. `range` of the author's chain must then be submitted first, in
+   * separate commands. `envelope` is the pool entry that needs it.
+   */
   readonly ahead?: { readonly envelope: Bytes; readonly range: ChainEntryRange };
 }
 
 const TOO_LONG = refuse('CHAIN_QUOTA', 'the evidence is too long for one offer');
 
 /**
- * Evidence is sent in pieces only for a chain entry that is offered alone. Clients offer an entry alone if it needs
- * much evidence.
+ * If the account entries do not fit into one command, they can be split only when the client has sent a single pool
+ * entry. Clients therefore send an entry on its own if its author's chain is long.
  */
 export async function authorsOfOffer(
   context: CommandContext,

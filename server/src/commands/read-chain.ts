@@ -48,8 +48,8 @@ export function readChain(
       const isDeleted = chain === 'user' && (await context.view.isDeleted(ref));
       return accept(isDeleted ? { ...page, deleted: 1 } : page);
     }
-    // A page requested beyond the chain's end names the chain's head, so the visibility of that head is checked
-    // instead. Devices need the head to bring back what a restore has lost.
+    // A request beyond the chain's end returns only the chain's head, which devices need to return entries that a
+    // restore has lost. In that case the head's entry is the one whose visibility is checked.
     const [seq = from] = page.head ?? [];
     const { links: chainEntries } =
       (page.head && (await context.view.page(chain, ref, seq))) ?? page;
@@ -70,8 +70,8 @@ const ALL = Number.POSITIVE_INFINITY;
 const NOTHING = -1;
 const NOTHING_VISIBLE: VisibleRange = { seq: NOTHING, timeMs: NOTHING };
 /**
- * This tolerance is needed because a user's chain and a pool's chain are in different shards, whose log times come from
- * the clocks of different leaders.
+ * The tolerance for comparing log times of a user's chain and a pool's chain. The chains are in different shards, whose
+ * times come from the clocks of different leaders.
  */
 const SHARDS_APART_MS = 3_600_000;
 
@@ -105,8 +105,8 @@ async function visibleRangeOfUser(
     }
     return false;
   };
-  // The watched pools are checked first, which avoids a scan of the store. A client that connects reads the chain of
-  // every member, so the scans would add up.
+  // The pools already known for this socket are checked first, to avoid a scan of the store. A connecting client reads
+  // the chain of every member, so the scans would add up.
   if (await areBothIn(reader.pools)) return whole;
   const listed = await context.view.poolsOf(reader.user);
   if (await areBothIn(listed)) return whole;
@@ -120,9 +120,9 @@ async function visibleRangeOfUser(
 }
 
 /**
- * [DIR-28] Returns how much of a user's chain the reader may see because of a pool that the two no longer share: the
- * chain as it was when the first of the two left. That is enough to verify what the user wrote in the pool. The rule
- * also covers a user who left before the reader joined, but not a user who joined after the reader left.
+ * [DIR-28] Returns how much of the chain of `other` the reader may see, given a pool that at least one of them has
+ * left: the chain as it was at the earlier departure. That suffices to verify what `other` wrote in the pool. This also
+ * applies if `other` left before the reader joined, but not if `other` joined after the reader left.
  */
 async function visibleRangeFromFormerPool(
   { view }: CommandContext,
@@ -142,8 +142,8 @@ async function visibleRangeFromFormerPool(
   const endedSeq = Math.min(last, met.endedSeq);
   if (endedSeq === ALL) return { seq: ALL, timeMs: ALL };
   const [end] = (await view.page('pool', ref, endedSeq))?.links ?? [];
-  // If the reader left first, the user's last cited head is not used, because that head may be from after the reader
-  // left.
+  // `userHead` is the newest entry of the other user's chain that the pool cites. It is not used if the reader left
+  // first, because it may date from after the reader left.
   const seq = met.endedSeq <= last ? met.userHead[0] : 0;
   return { seq, timeMs: (end?.time ?? 0) + SHARDS_APART_MS };
 }

@@ -1,5 +1,6 @@
-// Reads the entries of an author's chain as evidence for a pool's shard, and sends them ahead in pieces if they do not
-// fit into the command that appends the pool's entry.
+// A pool's shard cannot read account chains, so a pool command carries the entries of its author's account chain as
+// evidence. This module reads those entries. If they do not fit into the command, they are submitted before it, in
+// pieces of one command each.
 
 import {
   accept,
@@ -30,7 +31,7 @@ export function firstPiece(chainEntries: readonly StoredChainEntry[]): readonly 
   });
 }
 
-/** Reads the first piece of the range. One page of the chain is enough, because a page is larger than a piece. */
+/** Reads as many entries from the range's start as fit into one command. One page of the chain always has enough. */
 export async function readPiece(
   { view }: CommandContext,
   { user, from, last }: ChainEntryRange,
@@ -44,8 +45,8 @@ export async function readPiece(
 }
 
 /**
- * [CMD-4] The caller must have validated the pool's chain entry, since the pieces write rows before the state machine
- * validates that entry.
+ * [CMD-4] Submits the range as a series of `addEvidence` commands. The caller must have validated the pool's chain
+ * entry, because these commands write rows before the state machine validates that entry.
  */
 export async function sendPieces(
   context: CommandContext,

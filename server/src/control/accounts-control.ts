@@ -109,7 +109,7 @@ export async function* accountPages({ cluster }: CommandContext): AsyncGenerator
   }
 }
 
-/** Returns undefined if the account is deleted, or was dropped in the meantime. */
+/** Returns undefined if the account is marked as deleted or no longer exists. */
 export async function accountLine(
   { cluster, view, nowMs }: CommandContext,
   user: Ref,

@@ -99,22 +99,22 @@ export async function askReload(dataDir: string, env?: Environment): Promise<Rel
   return (await ask(dataDir, { op: 'reload', environment })) as Reloaded;
 }
 
-/** Opens a grace period in a running cluster. Rejects with ControlError. */
+/** Opens a grace period, in which devices return lost chain entries to the cluster. Rejects with ControlError. */
 export async function askGraceBegin(dataDir: string, lengthMs: number): Promise<void> {
   await ask(dataDir, { op: 'begin-grace', lengthMs: String(lengthMs) });
 }
 
-/** Stops reporting the lost changes that devices have shown so far. Rejects with ControlError. */
+/** Clears the warning that devices have changes which the cluster has lost. Rejects with ControlError. */
 export async function askDismissLost(dataDir: string): Promise<void> {
   await ask(dataDir, { op: 'dismiss-lost' });
 }
 
-/** Ends the grace period: no more lost chain entries are collected, and branches are chosen. Rejects with ControlError. */
+/** Stops collecting lost chain entries, and applies those collected so far. Rejects with ControlError. */
 export async function askGraceEnd(dataDir: string): Promise<GraceEndAnswer> {
   return (await ask(dataDir, { op: 'end-grace' })) as GraceEndAnswer;
 }
 
-/** Fetches the chains for which the operator has to choose a branch. Rejects with ControlError. */
+/** Fetches chains with conflicting histories (branches) that the operator must resolve. Rejects with ControlError. */
 export async function askBranches(dataDir: string): Promise<BranchesAnswer> {
   return (await ask(dataDir, { op: 'branches' })) as BranchesAnswer;
 }

@@ -33,7 +33,7 @@ export type ControlRequest =
       readonly devices: string;
       readonly pools: string;
     }
-  /** `tip` is a prefix of the hash of the branch's newest entry. */
+  /** Chooses among a chain's conflicting histories. `tip` is a prefix of the hash of the chosen one's newest entry. */
   | { readonly op: 'take-branch'; readonly tip: string }
   /** `address` is where the new machine reaches this node. An empty string selects the address that the node's peers use. */
   | { readonly op: 'token'; readonly address: string }
@@ -106,9 +106,9 @@ export interface NodeStatus {
   /** The field is absent if this node runs no STUN server. */
   readonly stun?: StunStatus;
   readonly cluster: ClusterStatus;
-  /** The field is present only after a restore or recovery, until the grace period is over and all branches are chosen. */
+  /** Is present after a restore or recovery, while lost chain entries are being collected or have conflicts left. */
   readonly grace?: GraceStatus;
-  /** The field is present only if, since the last grace period or start, devices have shown changes that the cluster has lost. */
+  /** Is present if devices have reported changes that the cluster lacks. A grace period or a restart clears it. */
   readonly lost?: LostStatus;
   /** The field is absent if this node makes no daily backups. */
   readonly backup?: BackupState;
@@ -116,7 +116,7 @@ export interface NodeStatus {
   readonly backupKey?: string;
   /** The backup key is not in this node's settings, but came from another node. */
   readonly isBackupKeyLearned?: boolean;
-  /** Clients are told these STUN servers, as stun:HOST:PORT. */
+  /** The STUN servers for clients, as stun:HOST:PORT. */
   readonly stunUrls?: readonly string[];
   readonly services?: readonly ServiceHealth[];
 }
@@ -147,7 +147,10 @@ export interface NodeFacts {
   readonly connectionsMax?: number;
 }
 
-/** A chain that accepts new entries again only after the operator has chosen one of its branches. */
+/**
+ * A chain for which devices returned conflicting histories (branches) after a restore. It accepts no new entries until
+ * the operator chooses one.
+ */
 export interface UndecidedChain {
   readonly chain: 'user' | 'pool';
   readonly id: string;
@@ -167,7 +170,7 @@ export interface BranchesAnswer {
   readonly undecided: readonly UndecidedChain[];
   /** The number of further undecided chains that are not listed. */
   readonly more: number;
-  /** Counts the chain entries in branches that were not chosen. Those entries are kept as evidence. */
+  /** Counts the chain entries of rejected histories, which stay stored although they are not part of their chains. */
   readonly overruled: { readonly links: number; readonly chains: number };
 }
 

@@ -1,5 +1,5 @@
-// Handles the operator's requests about the grace period: to begin it, to end it early, to list the chains for which no rule can choose a branch,
-// and to choose one.
+// Handles the operator's requests about the grace period, in which devices return lost chain entries: to begin it, to
+// end it early, and to list and resolve conflicting histories (branches) that the nodes cannot choose between.
 
 import { randomBytes } from 'node:crypto';
 import { type Cluster, ClusterError } from '@rockpool/cluster';

@@ -1,5 +1,5 @@
-// Handles the operator's request to read the settings again. The result is logged too, since a reload by SIGHUP gets no
-// answer.
+// Handles the operator's request to reload the settings. The result is also logged, because nobody sees the answer if
+// SIGHUP triggered the reload.
 
 import type { FastifyBaseLogger } from 'fastify';
 import type { LiveSettings } from '../live-settings.ts';

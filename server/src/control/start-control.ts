@@ -46,7 +46,7 @@ export interface ControlledNode {
   peers(): Promise<readonly PeerFigures[]>;
 }
 
-/** The administrators' page uses these functions of the control socket too. */
+/** The control socket's handlers, which the administration page of the web client also calls. */
 export interface Control {
   readonly facts: () => Promise<NodeFacts>;
   readonly act: ControlHandler['handle'];

@@ -64,8 +64,8 @@ export function poolsMaxAt(clusterVersion: number): number {
 }
 
 /**
- * A row written at cluster version 2 says 64 pools even if the operator changed only another setting. That value
- * therefore counts as the default, and rises with the cluster version.
+ * Decodes the settings, or returns the defaults. Cluster version 2 stored its default limit of 64 pools whenever any
+ * setting was changed. In such a row, 64 is therefore read as the default of the current cluster version.
  */
 export function settingsIn(row: Uint8Array | undefined, clusterVersion: number): StoredSettings {
   const pools = poolsMaxAt(clusterVersion);

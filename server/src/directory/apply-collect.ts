@@ -1,7 +1,7 @@
-// Collects chain entries that a restored cluster lacks and that clients bring back. The entries are validated and
-// stored beside the chain, and a branch is chosen after the grace period (apply-settle.ts). Only a genesis is accepted
-// at once, because a chain can have just one genesis. An account that was lost completely must join a pool in time,
-// like an account that an invite admitted.
+// Applies offers: commands with chain entries that a restored cluster has lost and a client has returned. The entries
+// are validated and stored beside the chain as a candidate history (a branch). When the grace period for such offers is
+// over, one branch is chosen (apply-settle.ts). Only a genesis is accepted at once, because a chain can have just one.
+// An account that was lost completely must join a pool in time, like an account that was created with an invite.
 
 import {
   accept,
@@ -190,10 +190,7 @@ function collectionOf(
   return accept({ grace, branches: row && branchesRow.decode(row) });
 }
 
-/**
- * Returns the state that the offered entries continue: the chain's current state, or the state of a branch that was
- * collected before.
- */
+/** Returns the state after the entry `parent`, which is either the chain's head or an entry returned earlier. */
 function baseOf<State>(
   rows: Rows,
   { ref: [, id], parent }: UserOffer | PoolOffer,

@@ -1,7 +1,8 @@
-// [DIR-34] Applies one piece of an author's user chain, for a pool's chain entry whose evidence is too long for one
-// command. Outside a grace period, the piece advances the author's state that the pool keeps. During a grace period the
-// result goes into a separate row, because branches compete: a branch that cites a newer head of an author must not
-// make another branch stale.
+// [DIR-34] A pool command carries entries of its author's account chain (the evidence), so that the pool's shard can
+// verify the author. If they do not fit, they come first in `addEvidence` commands, which this module applies.
+// Normally each command advances the pool's copy of the author's state. While lost entries are collected after a
+// restore, the result goes into a separate row: a newer author state from one candidate history must not make a
+// competing history stale.
 
 import {
   accept,
@@ -81,10 +82,7 @@ export const addEvidence: Handler<CommandOf<'addEvidence'>> = {
   },
 };
 
-/**
- * Returns the author's state that pieces of evidence have built for this lost chain entry, or undefined if no piece
- * came for this entry.
- */
+/** Returns the author's state that `addEvidence` commands have built for this lost pool entry, if there were any. */
 export function authorFromPieces(
   rows: Rows,
   { pool, author, hash }: OpenPoolEnvelope,

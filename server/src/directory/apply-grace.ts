@@ -1,6 +1,7 @@
-// Applies the commands about a group's grace period. A restore, a recovery or the operator opens the period in the log
-// of every shard, the group's leader starts it, and it ends when its time is up or the operator ends it. Each command
-// contains the period's id, so that a late command cannot affect another period.
+// Applies the commands about a Raft group's grace period, in which clients return chain entries that the cluster lost.
+// A restore, a recovery or the operator opens the period in every shard. The group's leader then starts its clock, and
+// it ends when the time is up or the operator ends it. Each command contains the period's id, so that a late command
+// cannot affect another period.
 
 import { equalBytes } from '@rockpool/protocol';
 import type { CommandOf } from './commands.ts';
@@ -14,8 +15,8 @@ export const openGrace: Handler<CommandOf<'openGrace'>> = {
   reads: () => [GRACE_KEY],
   apply(rows, { grace: id, lengthMs }, { entryTimeMs }) {
     const former = graceIn(rows);
-    // If the backup was made during a grace period, chain entries that were lost before that earlier period may still
-    // be brought back.
+    // If the backup was made during an earlier grace period, clients may still return the entries that were missing
+    // then, so the earlier `lostFrom` stays.
     const lostFrom = isCollecting(former, entryTimeMs) ? former.lostFrom : entryTimeMs;
     return writeGrace({ id, lengthMs, lostFrom });
   },

@@ -33,8 +33,8 @@ export const memberJoined: Handler<CommandOf<'memberJoined'>> = {
     if (isOlder) return done();
     const isListed = pools.some((known) => equalRefs(known, pool));
     if (isListed && seq === 0) return done();
-    // Nodes refuse joins above the quota before they submit them, but two simultaneous joins may both get here. The
-    // user is then a member in the pool's chain, but the user's list of pools, which the quota protects, does not grow.
+    // Nodes refuse joins above the quota, but two simultaneous joins may both pass that check. The second pool then has
+    // the user as a member but is left out of the user's list, because the quota exists to limit this list.
     if (!isListed && pools.length >= poolsMaxAt(ruleVersion)) {
       return refused(refuse('CHAIN_QUOTA', 'the user is in too many pools'));
     }

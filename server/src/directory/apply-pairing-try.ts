@@ -1,6 +1,6 @@
-// Counts how often a user tries the pairing codes of new devices. The user's shard counts the tries at all nodes,
-// before the code is looked up, so that nobody can guess codes or repeat the comparison of digits without limit. The
-// count is reset when a device adds another device (apply-user.ts).
+// Counts a user's attempts to pair a new device, so that nobody can guess pairing codes or retry the comparison of
+// verification digits without limit. The count is in the user's shard, so it covers all nodes, and it rises before the
+// code is looked up. It is reset when a device adds another device (apply-user.ts).
 
 import {
   accept,

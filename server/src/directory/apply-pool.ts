@@ -1,5 +1,5 @@
-// Applies the commands on a pool's shard. The commands append to the pool's chain, with evidence of the authors'
-// authority, and put messages into the outbox that tell users' shards who has joined or left.
+// Applies the commands that append to a pool's chain. Each carries the entries of its author's account chain that are
+// needed to verify the author (`evidence`). Joins and departures are reported to the users' shards through the outbox.
 
 import {
   accept,

@@ -1,6 +1,6 @@
-// Chooses a branch for one chain after the grace period. The chosen branch continues the chain, and the entries of the
-// other branches are kept as evidence. If the rule cannot choose, the chain stays closed until the operator chooses.
-// All entries were validated and their signatures verified when they were collected.
+// After a restore, clients may have returned competing continuations (branches) of a chain. When the grace period is
+// over, this command appends one branch and archives the others. If `chooseBranch` finds no winner, the chain accepts
+// no entries until the operator chooses. All entries and signatures were verified when they were returned.
 
 import {
   accept,
@@ -85,7 +85,7 @@ function headIn(rows: Rows, { chain, ref: [, id] }: Settle): Bytes | undefined {
   return chain === 'user' ? userStateRow.decode(row).head : poolStateRow.decode(row).head;
 }
 
-/** Chooses by the rule of chooseBranch, unless an earlier command found that the rule cannot choose. */
+/** If `open` is set, an earlier command has already found no winner, and the choice stays with the operator. */
 function choiceByRule(
   root: Bytes,
   { open, links: chainEntries }: BranchesRow,

@@ -1,5 +1,5 @@
-// Applies the commands on a user's shard. The commands append to the user's chain, and drop accounts that an invite
-// admitted but that did not join a pool within an hour.
+// Applies the commands that append to a user's chain, and the command that deletes an account which was created with an
+// invite but did not join a pool within an hour.
 
 import {
   accept,
@@ -46,7 +46,7 @@ import { mayAppend } from './within-cluster-version.ts';
 
 /** An account that an invite admitted must join a pool within this time. After that, no pool accepts the account. */
 export const PENDING_ACCOUNT_MAX_MS = 3600 * 1000;
-/** After this time the account may be dropped: by then the deadline has passed on the clock of every pool's leader. */
+/** An account without a pool may be deleted at this age, when its deadline has passed on every leader's clock. */
 export const PENDING_ACCOUNT_DROP_MS = PENDING_ACCOUNT_MAX_MS + CLOCK_SKEW_MAX_MS;
 
 export const putUserGenesis: Handler<CommandOf<'putUserGenesis'>> = {
@@ -71,8 +71,8 @@ export const putUserGenesis: Handler<CommandOf<'putUserGenesis'>> = {
       },
     );
     if (before !== undefined) return before;
-    // Pools accept no chain entries during the grace period, so a new account would be unable to join the pool that
-    // admits it.
+    // Pools accept no new chain entries during the grace period after a restore, so the new account could not join the
+    // pool that invited it.
     if (admittedBy.by === 'pool' && isCollecting(graceIn(rows), context.entryTimeMs)) {
       return refusedAs('CHAIN_GRACE', 'pools accept no new members during the grace period');
     }
@@ -128,8 +128,8 @@ export const appendUserChainEntry: Handler<CommandOf<'appendUserLink'>> = {
 };
 
 /**
- * The account sweep submits this command. The time of the Raft entry decides whether the account is dropped, so that
- * all replicas agree.
+ * Deletes an account that has joined no pool in time; create-account-sweep.ts submits the command. The deadline is
+ * compared with the time of the Raft entry, so that all replicas agree.
  */
 export const dropPending: Handler<CommandOf<'dropPending'>> = {
   slotOf: ({ user }) => accept(user[0]),
@@ -163,7 +163,7 @@ export const dropPending: Handler<CommandOf<'dropPending'>> = {
   },
 };
 
-/** Returns the keys of the rows of collected branches, which must be deleted together with their chain. */
+/** Returns the row keys of the entries that clients returned after a restore, which must be deleted with the chain. */
 function collectedKeys(id: Bytes, row: Bytes | undefined): readonly Bytes[] {
   if (row === undefined) return [];
   const { links: chainEntries, states } = branchesRow.decode(row);
@@ -175,8 +175,8 @@ function collectedKeys(id: Bytes, row: Bytes | undefined): readonly Bytes[] {
 }
 
 /**
- * Returns the time from which an account without a pool may be dropped. After a restore, the account's time to join
- * starts only when the grace period is over, because a client may still bring back the account's join.
+ * Returns the time from which an account that has joined no pool may be deleted. After a restore, the deadline counts
+ * from the end of the grace period, because until then a client may return a join that the cluster has lost.
  */
 export function earliestDropMs(since: number, grace: GraceRow | undefined): number {
   const until = grace === undefined ? 0 : (grace.until ?? Number.POSITIVE_INFINITY);

@@ -1,6 +1,6 @@
-// Restores a chain that was lost completely. The genesis is accepted at once, because no other chain can have the same
-// id. A lost account needs a pool whose chain entries contain the account's join; if the branch with that join is not
-// chosen, the account is dropped.
+// Recreates a chain that a restore lost completely, from the genesis that a client returns. The genesis is accepted at
+// once, because no other chain can have the same id. A lost account must name a pool that it has joined. If that join
+// does not end up in the pool's chain, the account is deleted again.
 
 import {
   accept,
@@ -43,7 +43,7 @@ interface LostAccount {
   readonly entryTimeMs: number;
 }
 
-/** Creates the account as if an invite had just admitted it: it is dropped unless it joins a pool in time. */
+/** Creates the account as pending, like a newly invited one: it is deleted unless it joins a pool in time. */
 export function restoreUserGenesis(
   rows: Rows,
   ref: Ref,

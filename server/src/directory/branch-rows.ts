@@ -1,6 +1,6 @@
-// Defines the rows for the entries that a chain has collected in a grace period. One row lists the positions and
-// signers of all collected entries, which is enough to choose a branch. The entries themselves, and the chain's state
-// after the newest entry of each offer, have separate rows.
+// Defines the rows for lost chain entries that clients return after a restore. The entries form candidate histories
+// (branches), of which one is chosen later. One row lists the positions and signers of all returned entries, which is
+// enough to choose. The entries themselves, and the chain's state after each returned batch, have separate rows.
 
 import {
   array,
@@ -38,7 +38,7 @@ const branchEntrySchema = map(
     hash: bytes(32),
     prev: bytes(32),
     seq: uint(),
-    /** The earliest log time that any offer has claimed for the chain entry. */
+    /** The earliest log time that any client has claimed for the chain entry. */
     time: uint(),
     signers: array(signerId, SIGNERS_MAX, 1),
     revokes: array(signerId, SIGNERS_MAX),
@@ -63,7 +63,7 @@ const branchesSchema = map(
     /** The newest state comes last. */
     states: array(keptStateSchema, BRANCH_ENTRIES_MAX),
   },
-  /** `open` is present if the rule could not choose, and lists the tips of the branches from which the operator may choose. */
+  /** `open` is set if the nodes find no winner. It has the last hash of each branch that the operator may choose. */
   { open: array(bytes(32), BRANCH_ENTRIES_MAX, 2) },
 );
 export type BranchesRow = Unversioned<SchemaType<typeof branchesSchema>>;
@@ -100,7 +100,7 @@ export const poolBranchRow: RowCodec<PoolBranchState> = codec(
   },
 );
 
-/** An author's state after the pieces of evidence received so far for the pool's chain entry with the hash `link`. */
+/** An author's account state, as built so far by the `addEvidence` commands for the pool entry with the hash `link`. */
 interface BranchEvidence {
   readonly link: Uint8Array;
   readonly author: UserState;

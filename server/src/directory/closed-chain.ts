@@ -1,5 +1,5 @@
-// Checks whether a chain accepts new entries. A chain is closed during its group's grace period, and afterwards until
-// one of its collected branches is chosen.
+// Checks whether a chain accepts new entries. After a restore, a chain is closed while clients may return lost entries
+// (the grace period), and then until one of the returned histories (branches) has been chosen.
 
 import type { Bytes } from '@rockpool/protocol';
 import { branchesRow } from './branch-rows.ts';

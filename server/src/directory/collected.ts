@@ -1,7 +1,7 @@
-// Adds the entries of an offer to the entries that a chain has collected. Entries and bytes are limited, in total and
-// for each signer, so that one signer cannot use up the space for the entries that others bring back. Offering entries
-// one by one stores a state after each entry, but does not avoid the limits, because all states that are not at the end
-// of a branch share a separate limit.
+// Stores an offer, a batch of lost chain entries that a client returns after a restore, with those returned earlier.
+// Entries and bytes are limited, in total and per signer, so that one signer cannot use up the space that others need.
+// Each offer also stores the chain's state after it. Intermediate states have a limit of their own, so that sending
+// entries one by one cannot get around the limits.
 
 import {
   accept,
@@ -73,13 +73,13 @@ export function collect(before: BranchesRow | undefined, offer: Offer): Result<r
 }
 
 /**
- * Keeps the state at the end of every branch. Other states are needed only for forks and repeated offers, so only the
- * newest of those are kept.
+ * Keeps the state at the end of every candidate history (branch). Intermediate states are needed only if a client forks
+ * from them or resends entries, so only the newest of them are kept.
  */
 function statesToKeep(states: readonly KeptState[], chainEntries: readonly BranchEntry[]) {
   const tips = new Set(tipsOf(chainEntries).map(toHex));
   const signers = new Map(chainEntries.map(({ hash, signers: [first] }) => [toHex(hash), first]));
-  /** Sums the sizes of the states at the ends of branches. The map's key is the first signer of the branch's newest entry. */
+  /** The total size of the branches' final states, by the first signer of each branch's last entry. */
   const tipBytes = new Map<string, number>();
   let followedBytes = 0;
   const kept = states.toReversed().filter(({ hash, bytes }) => {
@@ -93,10 +93,7 @@ function statesToKeep(states: readonly KeptState[], chainEntries: readonly Branc
   return { kept: kept.reverse(), tipBytes };
 }
 
-/**
- * Returns true if all entries of the offer are already collected, with the same or earlier times, so that the offer
- * would change nothing.
- */
+/** Returns true if all entries are already stored with the same or earlier times, so storing them changes nothing. */
 export function isCollected(row: BranchesRow, entries: readonly BranchEntry[]): boolean {
   const known = new Map(row.links.map((entry) => [toHex(entry.hash), entry.time]));
   const tip = entries.at(-1)?.hash;

@@ -30,7 +30,7 @@ import { pushKeyFields } from './push-key-row.ts';
 const v = oneOf(1);
 const envelope = bytesUpTo(ENVELOPE_BYTES_MAX, 1);
 
-/** Limits the chain entries in one list of evidence. EVIDENCE_BYTES_MAX limits their total size. */
+/** Limits the account-chain entries in a pool command's `evidence`. EVIDENCE_BYTES_MAX limits their total size. */
 export const EVIDENCE_ENTRIES_MAX = 256;
 /** The largest command consists of envelopes, evidence and a few more bytes. */
 export const COMMAND_BYTES_MAX = EVIDENCE_BYTES_MAX + (OFFER_ENTRIES_MAX + 1) * ENVELOPE_BYTES_MAX;
@@ -41,7 +41,7 @@ export const COMMAND_BYTES_MAX = EVIDENCE_BYTES_MAX + (OFFER_ENTRIES_MAX + 1) * 
  */
 const evidence = array(storedChainEntrySchema, EVIDENCE_ENTRIES_MAX);
 
-/** An offer has the entries of one branch in order, as clients keep them: each with the time of its original Raft entry. */
+/** Consecutive chain entries that a client returns after a restore, each with the time of its original Raft entry. */
 const offered = array(storedChainEntrySchema, OFFER_ENTRIES_MAX, 1);
 const hash = bytes(32);
 const grace = bytes(16);
@@ -49,10 +49,10 @@ const grace = bytes(16);
 const admittedBySchema = union('by', {
   /**
    * The operator admitted the account, with the first-admin link or by letting everybody create an account. Such an
-   * account is never dropped.
+   * account is permanent even if it never joins a pool.
    */
   admin: map({ by: oneOf('admin') }),
-  /** An invite to this pool admitted the account, which is dropped unless it joins within an hour. */
+  /** An invite to this pool admitted the account, which is deleted unless it joins within an hour. */
   pool: map({ by: oneOf('pool'), pool: refSchema }),
 });
 
@@ -68,12 +68,12 @@ export const commandSchema = union('kind', {
   /** Appends an entry to a pool's chain. The command is sent to the pool's slot. */
   appendPoolLink: map(
     { v, kind: oneOf('appendPoolLink'), ref: refSchema, envelope, evidence },
-    /** The chain entry is refused from this log time on, because its author's account may be dropped after that. */
+    /** The deadline, in log time, for a new account's first join. Later the account may already have been deleted. */
     { joinBy: uint() },
   ),
   /**
-   * Carries a piece of evidence that is too long for the following command, which appends this envelope. The command is
-   * sent to the pool's slot, and needs cluster version 4.
+   * If the author's account entries do not fit into the command that appends `envelope`, they are sent before it, in
+   * several of these commands. The command is sent to the pool's slot, and needs cluster version 4.
    */
   addEvidence: map({ v, kind: oneOf('addEvidence'), ref: refSchema, envelope, evidence }),
   /** Reports that the user has become a member. A pool's outbox sends the command to the user's slot. */
@@ -89,11 +89,11 @@ export const commandSchema = union('kind', {
   memberLeft: map({ v, kind: oneOf('memberLeft'), user: refSchema, pool: refSchema, seq: uint() }),
   /** Deletes an outbox row that has been delivered. The command is sent to the pool's slot. */
   outboxDone: map({ v, kind: oneOf('outboxDone'), id: bytes(32) }),
-  /** Drops an account that was admitted by an invite and never joined a pool. The command is sent to the user's slot. */
+  /** Deletes an account that was admitted by an invite and never joined a pool. It is sent to the user's slot. */
   dropPending: map({ v, kind: oneOf('dropPending'), user: refSchema }),
   /**
-   * Opens a grace period, in which chains only collect lost entries. The command is sent to any slot of a group, as the
-   * first command after a restore or recovery, or by the operator.
+   * Opens a grace period, in which new chain entries are refused and clients return those that the cluster has lost.
+   * The command is sent to any slot of a group, as the first command after a restore or recovery, or by the operator.
    */
   openGrace: map({ v, kind: oneOf('openGrace'), grace, lengthMs: uint(GRACE_MAX_MS) }),
   /** Starts the grace period's clock once the group has a leader. The command is sent to any slot of the group. */
@@ -118,8 +118,8 @@ export const commandSchema = union('kind', {
     { parent: hash },
   ),
   /**
-   * Chooses a branch after the grace period. `links` lists all entries that were collected for the chain. The command
-   * is sent to the user's or pool's slot.
+   * After the grace period, appends one of the histories (branches) that clients have returned for a chain. `links`
+   * lists the hashes of all returned entries. The command is sent to the user's or pool's slot.
    */
   settleChain: map(
     {
@@ -131,7 +131,7 @@ export const commandSchema = union('kind', {
       /** The hash of each branch's newest entry. */
       tips: array(hash, BRANCH_ENTRIES_MAX, 1),
     },
-    /** If the rule could not choose, `tip` is the hash of the newest entry of the branch that the operator chose. */
+    /** If no branch wins automatically, `tip` is the hash of the last entry of the branch that the operator chose. */
     { tip: hash },
   ),
   /**
@@ -155,7 +155,10 @@ export const commandSchema = union('kind', {
    * META, and needs cluster version 4.
    */
   renewPushKey: map({ v, kind: oneOf('renewPushKey'), ...pushKeyFields }),
-  /** Ends an app pass that the device has signed. The command is sent to the user's slot, and needs cluster version 4. */
+  /**
+   * Revokes a pass, the credential that the device has signed for an app. The command is sent to the user's slot, and
+   * needs cluster version 4.
+   */
   endAppPass: map({
     v,
     kind: oneOf('endAppPass'),

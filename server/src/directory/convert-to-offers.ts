@@ -1,7 +1,7 @@
-// Converts the last commands of a recovered Raft log, which may not have been committed. Their chain entries may have
-// been acknowledged, or the lost majority may have acknowledged other entries in their place. So the entries are not
-// appended, but collected like those that clients bring back, and a branch is chosen at the end of the grace period.
-// New accounts that an invite admitted are collected too, because a grace period accepts no such accounts.
+// When a cluster is recovered from one node, the last commands of its Raft log may not have been committed: the lost
+// majority may have committed other chain entries instead. So their entries are not appended, but converted to offers,
+// the commands with which clients return lost entries. They then compete with the clients' entries when the grace
+// period ends. Accounts created with an invite are converted too, because a grace period refuses to create them.
 
 import {
   type Bytes,
@@ -19,8 +19,8 @@ interface UnconfirmedCommand {
 }
 
 /**
- * Returns the commands in the same order. Commands without chain entries are not changed. Commands that end an earlier
- * grace period, or choose a branch in it, are later refused in the new period.
+ * Returns the commands in the same order. Commands without chain entries are not changed. That is safe for an
+ * `endGrace` or `settleChain` from an earlier grace period, because the new period refuses them.
  */
 export function convertToOffers(commands: readonly UnconfirmedCommand[]): readonly Bytes[] {
   const followed = new Set<string>();

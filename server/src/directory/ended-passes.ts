@@ -1,4 +1,4 @@
-// [APP-5] Stores the app passes that a device has ended before their expiry.
+// [APP-5] Stores the passes (credentials that a device signs for apps) that a device has revoked before their expiry.
 
 import {
   accept,

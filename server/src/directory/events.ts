@@ -23,11 +23,11 @@ const eventSchema = union('event', {
   userChanged: map({ v, event: oneOf('userChanged'), user: refSchema, head: headSchema }),
   /** A device of the user tried the pairing code of a new device. */
   userMeets: map({ v, event: oneOf('userMeets'), user: refSchema, device: bytes(32) }),
-  /** The account was dropped because it never joined a pool. Its sockets must be closed. */
+  /** The account was deleted because it never joined a pool. Its sockets must be closed. */
   userDropped: map({ v, event: oneOf('userDropped'), user: refSchema }),
   /** The operator suspended the account. Its sockets must be closed. */
   accountSuspended: map({ v, event: oneOf('accountSuspended'), user: refSchema }),
-  /** A device of the user ended an app pass. */
+  /** A device of the user revoked the pass that it had issued to an app. */
   appPassEnded: map({ v, event: oneOf('appPassEnded'), user: refSchema }),
   /** The operator changed who may create an account, or the limits for each account. */
   accountSettingsChanged: map({ v, event: oneOf('accountSettingsChanged') }),
@@ -38,7 +38,7 @@ const eventSchema = union('event', {
   ),
   /** A pool was added to the user's list, on the user's shard. */
   memberJoined: map({ v, event: oneOf('memberJoined'), user: refSchema, pool: refSchema }),
-  /** A chain entry that revokes a signer or adds a member was collected in the grace period. */
+  /** After a restore, a client submitted an entry that revokes a signer or adds a member. It is not appended yet. */
   authorityCollected: map({
     v,
     event: oneOf('authorityCollected'),

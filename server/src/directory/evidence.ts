@@ -1,6 +1,6 @@
-// Advances an author's state with evidence, because a pool's shard cannot read users' shards. For each member, the
-// pool's shard keeps the newest state of the member's chain that it has seen, and every pool command carries the newer
-// chain entries as evidence. Authority always depends on the newest known state, never on an older state.
+// A pool's shard cannot read the users' shards, so it stores its own copy of each member's account state. Every pool
+// command carries the newer entries of its author's account chain (the evidence), with which this module updates the
+// copy. An author's rights always depend on the newest known state, never on an older one.
 
 import {
   type Author,
@@ -18,13 +18,13 @@ import {
 import { withinClusterVersion } from './within-cluster-version.ts';
 
 export interface Evidence {
-  /** The author's state after the chain entries of the evidence. */
+  /** The author's account state after the command's entries have been applied. */
   readonly author: UserState;
   /** The signatures to verify, of the chain entries that the shard did not know yet. */
   readonly checks: readonly SignatureCheck[];
 }
 
-/** Advances the author's kept state to the head that the statement cites, with the chain entries that the command carries. */
+/** Applies `chainEntries` to the stored account state `kept`. They must reach the head that the pool entry cites. */
 export function advanceAuthor(
   kept: UserState | undefined,
   cited: Author,

@@ -1,4 +1,5 @@
-// Reads the grace periods of groups, and the entries that chains have collected in those periods.
+// Reads each Raft group's grace period, the time after a restore in which clients return lost chain entries, and the
+// returned entries. These form candidate histories (branches), of which one is chosen for each chain.
 
 import { type Ref, toHex, type UserState } from '@rockpool/protocol';
 import {
@@ -36,7 +37,7 @@ export async function graceOf(
   return row && graceRow.decode(row);
 }
 
-/** Yields the chains of a group that have collected entries and for which no branch is chosen yet. */
+/** Yields the chains of a Raft group for which clients have returned entries that are not appended yet. */
 export async function* collectedChains(
   reader: GroupReader,
   group: number,
@@ -76,7 +77,7 @@ export async function poolBranchState(
   return row && poolBranchRow.decode(row);
 }
 
-/** Returns true if the chain entry is in a branch that was not chosen. */
+/** Returns true if a client returned this entry after a restore, but a competing history was chosen. */
 export async function isOverruled(reader: RowReader, ref: Ref, hash: Bytes): Promise<boolean> {
   return (await reader.get(ref[0], overruledChainEntryKey(ref[1], hash))) !== undefined;
 }
@@ -102,9 +103,9 @@ export interface GraceReader extends RowReader, GroupReader {
 export interface GraceStatus {
   /** The end of the grace period; absent once the period is over. */
   readonly endsAtMs?: number;
-  /** The number of chains that have collected entries and for which no branch is chosen yet. */
+  /** The number of chains for which clients have returned entries that are not appended yet. */
   readonly chains: number;
-  /** The number of chains for which the operator has to choose a branch. */
+  /** The number of chains for which the operator has to choose between conflicting histories. */
   readonly undecided: number;
 }
 

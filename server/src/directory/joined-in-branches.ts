@@ -1,12 +1,9 @@
-// Finds the users who have joined a pool in the chain entries collected during a grace period.
+// Finds the users whose join is among the lost entries of a pool's chain that clients have returned after a restore.
 
 import { type Bytes, chooseBranch, toHex } from '@rockpool/protocol';
 import type { BranchesRow } from './branch-rows.ts';
 
-/**
- * [DIR-33] Returns the users who join in the branch that would continue the chain after `head`, if the grace period
- * ended at this moment.
- */
+/** [DIR-33] If the returned histories (branches) conflict, only the one that would win at this moment counts. */
 export function joinedInBranches(head: Bytes, branches: BranchesRow | undefined): readonly Bytes[] {
   const chainEntries = branches?.links ?? [];
   const choice = chooseBranch(head, chainEntries);

@@ -26,7 +26,7 @@ export const KEY_PREFIXES = {
   pendingAccount: 0x77,
   /** `m` + user id maps to how often the user has tried pairing codes, and since when. */
   pairingTries: 0x6d,
-  /** `z` + user id + device id maps to the app passes that the device has ended before their expiry. */
+  /** `z` + user id + device id maps to the apps' credentials (passes) that the device revoked before they expire. */
   endedPasses: 0x7a,
   /** `a` + user id maps to the day on which the account was last used, and since when the account is suspended or deleted. */
   account: 0x61,
@@ -36,7 +36,7 @@ export const KEY_PREFIXES = {
   poolChainEntry: 0x50,
   /** `e` + pool id + user id maps to the newest state of that member's user chain that the pool has seen. */
   memberEvidence: 0x65,
-  /** `E` + pool id + user id maps to the author's state that pieces of evidence have built for one lost chain entry. */
+  /** `E` + pool id + user id maps to the account state that `addEvidence` commands built for one lost pool entry. */
   branchEvidence: 0x45,
   /** `o` + outbox id maps to a message for another shard, until the message is delivered. */
   outbox: 0x6f,
@@ -47,13 +47,13 @@ export const KEY_PREFIXES = {
    * the grace period.
    */
   branches: 0x62,
-  /** `B` + user or pool id + entry hash maps to a chain entry that was brought back, until a branch is chosen. */
+  /** `B` + user or pool id + entry hash maps to an entry that a client returned, until it is appended or rejected. */
   branchChainEntry: 0x42,
   /** `c` + user or pool id + entry hash maps to the chain's replayed state after an entry that was brought back. */
   branchState: 0x63,
   /**
-   * `x` + user or pool id + entry hash maps to an entry of a branch that was not chosen, which is kept as evidence of
-   * two histories.
+   * `x` + user or pool id + entry hash maps to a returned entry that lost to a competing history. It stays stored as
+   * proof that the chain had forked.
    */
   overruledChainEntry: 0x78,
   /** `f`, in the meta group, maps to the hash and expiry of the first-admin link, and the user who used the link. */

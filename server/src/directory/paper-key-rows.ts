@@ -1,5 +1,5 @@
-// Maintains the index from paper keys to accounts. An account's slot comes from its handle, which the paper key does
-// not contain, so these rows belong to the group and not to a slot: a node looks up a paper key once in each group.
+// Maintains the index from paper keys to accounts. A paper key does not reveal its account's slot, which derives from
+// the user handle. So these rows belong to the whole Raft group, and a node searches for a paper key in every group.
 
 import { type Bytes, equalBytes, type UserState } from '@rockpool/protocol';
 import { paperKeyKey } from './keys.ts';
@@ -22,8 +22,8 @@ export function paperKeyRows(
 }
 
 /**
- * Only a paper key that has signed the chain entry that set it is indexed, because a genesis may name the hash of
- * anybody's paper key.
+ * A paper key is indexed only if it has signed the chain entry that set it. Without that signature, as in a genesis,
+ * an account could claim the hash of somebody else's paper key.
  */
 function provedPaperKey(state: UserState | undefined): Bytes | undefined {
   return state?.recoverySeq === undefined ? undefined : state.recovery;

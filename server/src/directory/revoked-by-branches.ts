@@ -1,10 +1,10 @@
-// Applies the revocations in chain entries that are only collected so far. Those entries are not in the chain yet, but
-// a stolen device must not stay connected until the grace period is over.
+// After a restore, chain entries from clients wait beside the chain, in `branches`, until the grace period is over.
+// This module applies their revocations at once, because a stolen device must not stay connected that long.
 
 import { toHex, type UserState } from '@rockpool/protocol';
 import type { BranchesRow } from './branch-rows.ts';
 
-/** Maps the id (hex) of each signer that a collected chain entry revokes to that entry's seq. */
+/** Maps the hex id of each revoked signer to the seq of the entry that revokes it. */
 export function revokedByBranches(branches: BranchesRow | undefined): ReadonlyMap<string, number> {
   const revoked = new Map<string, number>();
   for (const { seq, revokes } of branches?.links ?? []) {
@@ -14,8 +14,8 @@ export function revokedByBranches(branches: BranchesRow | undefined): ReadonlyMa
 }
 
 /**
- * Returns the user's state with the devices and passkeys revoked that collected chain entries revoke. The result must
- * not be used to validate chain entries.
+ * Applies the revocations of devices and passkeys in `branches` to the user's state. The result must not be used to
+ * validate chain entries.
  */
 export function withoutRevoked(user: UserState, branches: BranchesRow | undefined): UserState {
   const revoked = revokedByBranches(branches);

@@ -83,7 +83,7 @@ export function validateUserBranch(
 export interface AuthorSources {
   /** Returns the pool's shard's stored copy of this user's chain state, because that shard cannot read other shards. */
   readonly kept: (user: Bytes) => UserState | undefined;
-  /** A newer state of the first entry's author, built from pieces of evidence that were sent ahead. */
+  /** A newer account state of the first entry's author, built by earlier `addEvidence` commands. */
   readonly first?: UserState | undefined;
   readonly evidence: readonly StoredChainEntry[];
 }
@@ -145,8 +145,8 @@ interface AuthorChainEntry {
 }
 
 /**
- * Groups the evidence by the author's user id in hex. Unreadable chain entries are ignored; if such an entry is needed,
- * validation fails later.
+ * Groups entries of account chains by their user's id in hex. Unreadable entries are ignored; if such an entry is
+ * needed, validation fails later.
  */
 function byUser(
   evidence: readonly StoredChainEntry[],

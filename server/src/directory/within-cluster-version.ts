@@ -1,5 +1,5 @@
-// Refuses chain entries that need a newer cluster version than the Raft entry's rule version, so that a Raft entry has
-// the same result on every replica.
+// Refuses chain entries that need a newer cluster version than the one at which their Raft entry was proposed, so that
+// a Raft entry has the same result on every replica.
 
 import {
   checkReservedSpace,
@@ -15,8 +15,8 @@ import {
 /** From this cluster version on, nodes reserve the last part of a chain's capacity for revocations. */
 const RESERVING_CLUSTER_VERSION = 2;
 /**
- * From this cluster version on, a new `pool.end` must have version 2. With version 1, a removed member keeps the log
- * ends that the member has named.
+ * From this cluster version on, a new `pool.end` (a removal) must have version 2. Version 1 does not override the log
+ * ends that the removed member has declared earlier, so those would stay in force.
  */
 const PLAIN_END_CLUSTER_VERSION = 4;
 

@@ -138,8 +138,8 @@ function addNodesStep(cluster: ClusterStatus): Step | undefined {
   };
   if (nodes === 1) return step('nobody can sign in while the only node is stopped', 'two nodes');
   if (nodes === 2) return step('two nodes are no safer than one', 'a third node');
-  // A node with a configured machine name gets other advice, because such nodes are usually placed by a scheduler,
-  // which machines.md does not cover.
+  // If ROCKPOOL_MACHINE is set, a scheduler such as Kubernetes usually places the nodes. machines.md does not cover
+  // that case, so the advice differs.
   const few = (words: string, add: string): Step => {
     if (cluster.self.machine === undefined) return step(words, add);
     return {
@@ -155,8 +155,8 @@ function addNodesStep(cluster: ClusterStatus): Step | undefined {
 }
 
 /**
- * Only exactly two zones are reported, because two zones look safer than they are. An operator who runs all nodes in
- * one zone knows about that dependency.
+ * Warns if the nodes are in exactly two zones: that looks safe, but losing one zone can cost the majority. A single
+ * zone gets no warning, because its risk is obvious.
  */
 function twoZones(cluster: ClusterStatus): Step | undefined {
   const zones = new Set(allNodes(cluster).map(({ zone }) => zone));

@@ -7,12 +7,12 @@ import { fullDisk, machineCount, nodesOf } from './next-step.ts';
 
 const DAY_MS = 24 * 3600 * 1000;
 const BACKUP_AGE_MAX_MS = 2 * DAY_MS;
-/** The limit is twice the longest pause between two backups. */
+/** A backup may lack the latest changes for this long, which is twice the longest pause between two backups. */
 const BACKUP_BEHIND_MAX_MS = 2 * 3600 * 1000;
 const CONNECTIONS_MIN = 1_000;
 /** A healthy hard disk confirms a write within about 50 ms. */
 const SYNC_MAX_MS = 200;
-/** With fewer writes than this, a single slow write is the 99th percentile. */
+/** A disk is called slow only after this many writes, because with fewer, one slow write sets the 99th percentile. */
 const SYNCS_JUDGED_MIN = 200;
 /** The disk counts as filling up when less than this multiple of the minimum is free. */
 const FREE_FACTOR = 4;

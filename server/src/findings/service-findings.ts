@@ -15,8 +15,8 @@ const CHECKS = {
 } as const;
 
 /**
- * The text names the reverse proxy explicitly, because a node in a container may reach the proxy only from inside,
- * which says nothing about access from outside.
+ * The words that precede a service's URL in a finding. For the public URL they name the reverse proxy, because a node
+ * in a container may have reached the proxy internally, which does not prove that the URL works from outside.
  */
 const NAMES: Partial<Record<ServiceHealth['kind'], string>> = {
   'front-door': 'the reverse proxy of ',
@@ -60,8 +60,8 @@ export function serviceFindings({
   const findings = services.flatMap((service): Finding | readonly Finding[] => {
     const { kind, url, state, endMs, copiedPercent = 100 } = service;
     const check = CHECKS[kind];
-    // If the service reports an error in `trouble`, healthFindings reports that instead, because the error is the cause
-    // and has the more useful remedy.
+    // If a service is down and has reported an error (`trouble`), only that error is shown, by healthFindings. It is
+    // the cause, and has the more useful remedy.
     if (state === 'down' && service.trouble && service.fault !== 'cutOff') return [];
     if (state === 'down') return { check, tone: 'bad', ...faultOf(service) };
     if (copiedPercent < 100)

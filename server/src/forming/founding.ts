@@ -1,5 +1,5 @@
-// Encodes the order that `rockpool form` sends to the node that founds a cluster, and creates that node's data from the
-// order.
+// `rockpool form` sends one node an instruction (the order) to bootstrap a cluster, either empty or from a backup. This
+// module encodes the instruction, and carries it out on that node.
 
 import { Readable } from 'node:stream';
 import { type InitNode, initCluster, NodeError, restoreCluster } from '@rockpool/cluster';

@@ -17,7 +17,7 @@ import { foundCluster } from './founding.ts';
 
 /** The log repeats the reason for waiting at this interval. */
 const REMINDER_MS = 60_000;
-/** This hint is added because the reasons for waiting name commands that cannot be run unchanged in a compose deployment. */
+/** A waiting node's messages suggest commands that do not work as written under Docker Compose, so this is appended. */
 const COMPOSE_STEPS = `With docker compose, the steps after a loss are in ${COMPOSE_LOSS_PAGE}.`;
 
 /**

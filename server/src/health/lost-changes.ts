@@ -1,5 +1,6 @@
-// Remembers the chains for which clients have shown entries that the cluster lacks, and tells the other nodes, so that
-// the operator sees the loss at any node. Nothing is stored, because devices show their entries again after a restart.
+// Remembers the chains for which devices have sent valid entries that the cluster lacks, a sign of data loss. The other
+// nodes are told, so that the operator sees the loss at any node. Nothing is written to disk, because devices send the
+// entries again after a restart.
 
 import type { Cluster } from '@rockpool/cluster';
 import { type Bytes, toHex } from '@rockpool/protocol';
@@ -7,10 +8,7 @@ import { encodeNodeMessage, type LostMessage } from '../node-messages/node-messa
 import { connectedPeers } from '../node-states.ts';
 
 const CHAINS_MAX = 1_000;
-/**
- * The other nodes are told again if a device shows the same chain after this time, so that a node that was away learns
- * of the chain.
- */
+/** If a device reports the same chain again after this time, the other nodes are told again, in case one was down. */
 const REPEAT_PAUSE_MS = 60_000;
 
 export interface LostStatus {
@@ -18,7 +16,10 @@ export interface LostStatus {
   readonly chains: number;
   /** The time when the oldest lost chain entry was appended, as devices claim. */
   readonly sinceMs: number;
-  /** A grace period cannot bring back all changes, because a lost entry has expired, or its chain has grown without it. */
+  /**
+   * Only restoring a backup can recover the changes. Letting devices return them (`rockpool grace`) would fail, because
+   * a lost entry has expired or its chain has continued without it.
+   */
   readonly needsRestore: boolean;
 }
 
@@ -49,14 +50,14 @@ export class LostChanges {
     };
   }
 
-  /** Records a lost chain entry that a client of this node has shown, and tells the other nodes. */
+  /** Records a lost chain entry that a client has sent to this node, and tells the other nodes. */
   track(chain: Bytes, chainEntry: LostChainEntry): void {
     if (!this.#add(chain, chainEntry)) return;
     const restore = chainEntry.needsRestore ? 1 : 0;
     this.#notifyPeers({ v: 1, type: 'lost', chain, since: chainEntry.sinceMs, restore });
   }
 
-  /** Ignores the chains that were shown so far, until a grace period or a restart. */
+  /** Silences the warning for the chains recorded so far, on all nodes, until `clear` or a restart. */
   dismiss(): void {
     this.receive({ v: 1, type: 'lostDismissed' });
     this.#notifyPeers({ v: 1, type: 'lostDismissed' });
@@ -71,8 +72,8 @@ export class LostChanges {
   }
 
   /**
-   * Forgets all chains when the grace period changes. Devices show the entries that the period did not bring back again
-   * afterwards.
+   * Is called when a grace period, in which devices return lost entries, opens or ends. If entries are still missing
+   * afterwards, devices report them again.
    */
   clear(): void {
     this.#chains.clear();

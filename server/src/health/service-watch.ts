@@ -44,8 +44,8 @@ export class ServiceWatch {
   readonly #clusterId: string;
   readonly #network: NetworkView;
   /**
-   * Remembers which configured URLs have answered at a public address since the start. The set has both "URL" and "URL
-   * ADDRESS" for each answer.
+   * The services that have answered since this node started, which proves that a route to them exists. Each answer adds
+   * two keys: the URL alone, and the URL followed by the IP address that answered.
    */
   readonly #reached = new Set<string>();
   readonly #mailboxes: () => readonly ServiceHealth[];
@@ -75,7 +75,7 @@ export class ServiceWatch {
         const found = this.#found.find((each) => each.kind === kind && each.url === url);
         return found ?? { kind, url, state: 'unknown' };
       });
-    // An origin without HTTPS is a trial on localhost, which needs no reverse proxy.
+    // An origin without HTTPS is a test setup on localhost, which needs no reverse proxy.
     const secure = publicOrigin.startsWith('https:') ? [publicOrigin] : [];
     const mailboxes = this.#mailboxes();
     return [
@@ -201,7 +201,7 @@ export class ServiceWatch {
   }
 }
 
-/** Returns nothing if the cluster has no mailbox, in which case a node answers the path with another status or a page. */
+/** Returns an empty list if the cluster has no mailbox. A node then answers instead, without the mailbox's header. */
 async function checkMailbox(
   origin: string,
   proxy: ProxyAddress,

@@ -1,4 +1,4 @@
-// Offers the installers of the desktop app, either from a folder or by a redirect to the operator's URL. The node never
+// Serves the installers of the desktop app, either from a folder or by a redirect to the operator's URL. The node never
 // fetches from that URL.
 
 import { readdir, stat } from 'node:fs/promises';

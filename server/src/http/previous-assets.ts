@@ -8,8 +8,8 @@ import { rename } from '@rockpool/system/files';
 const ASSETS = 'assets';
 
 /**
- * Moves the stored assets to the folder `previous` if they belong to another build than the running one. Returns the
- * folder that has the previous `assets/`, if there are any.
+ * If the assets saved at the last start are from a different build, moves them to the folder `previous`. Returns that
+ * folder's path, even if it does not exist.
  */
 export async function previousAssets(webDir: string, keptDir: string): Promise<string> {
   const [current, previous] = [join(keptDir, 'current'), join(keptDir, 'previous')];

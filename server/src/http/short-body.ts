@@ -18,7 +18,7 @@ export async function readShortBody(
 }
 
 /**
- * Limits the request body of routes that set no limit of their own. The reverse proxy must know every other limit: see
- * bodyBytesMaxOf.
+ * The default limit for request bodies. A route with a different limit must also be listed in the reverse proxy's
+ * `bodyBytesMaxOf`.
  */
 export const USUAL_BODY_BYTES_MAX = 1024;

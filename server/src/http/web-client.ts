@@ -57,7 +57,8 @@ export async function webClient(app: FastifyInstance, options: WebClientOptions)
     preCompressed: true,
     setHeaders: (response, path) => {
       response.header('cache-control', isAsset(path) ? IMMUTABLE : 'no-cache');
-      // Pages of any origin may import room.js. A page whose origin is not allowed learns that from the module itself.
+      // Pages of any origin may import room.js, the library for apps. The library can then give a clear error to a page
+      // whose origin the operator has not allowed.
       if (!ROOM_MODULE.test(basename(path))) return;
       response.header('access-control-allow-origin', '*');
       response.header('cross-origin-resource-policy', 'cross-origin');

@@ -71,13 +71,13 @@ export class Certificate {
   #timer: NodeJS.Timeout | undefined;
   #isInUse = false;
   /**
-   * A certificate that cannot be written to disk is served from this field, because authorities issue few certificates
-   * a week.
+   * Holds a certificate that is not on disk yet. If the write fails it is served from memory and not ordered again,
+   * because authorities issue only a few certificates a week for a name.
    */
   #unstored: KeyAndCertificate | undefined;
   #storeTimer: NodeJS.Timeout | undefined;
   #storeFailure: string | undefined;
-  /** Explains why the last order omitted former host names. */
+  /** Explains which former host names failed validation and were left out of the last certificate order. */
   #lapses: string | undefined;
   #isClosed = false;
 
@@ -98,7 +98,7 @@ export class Certificate {
     }
   };
 
-  /** Returns true if browsers get a valid certificate for the host. The value is already true when `use` is called. */
+  /** True if browsers get a valid certificate for the host. It is set before the callback given to `open` runs. */
   get isInUse(): boolean {
     return this.#isInUse;
   }
@@ -156,7 +156,7 @@ export class Certificate {
     try {
       if (pauseMs === RETRY_MS.first && !this.#serves())
         writeCertificateStatus(dataDir, { kind: 'missing', words: 'It is being ordered.' });
-      // After a change of the host name, the former certificate still serves the former name.
+      // Any stored certificate is used at once. After a change of the host name, it keeps the former name working.
       this.#use(use);
       await this.open(use);
       say(`HTTPS now uses the certificate for ${host}.`);
@@ -237,8 +237,8 @@ export class Certificate {
   }
 
   /**
-   * Creates an order and completes its challenges, omitting former names that fail. Returns no order if the current
-   * certificate covers the remaining names for long enough.
+   * Creates an ACME order and completes its challenges. If a former host name fails, orders again without it, unless
+   * the current certificate covers the remaining names for long enough. In that case `order` is undefined.
    */
   async #provenOrder(client: Client) {
     const { host, authority, say } = this.#options;
@@ -355,8 +355,7 @@ export class Certificate {
 
 /** Returns true if the key matches the certificate. Throws if the key or the certificate is damaged. */
 function keyMatchesCertificate(pair: KeyAndCertificate): boolean {
-  // Only createSecureContext parses the whole certificate chain, but it accepts empty strings, so the next line is
-  // needed too.
+  // Both calls are needed: only createSecureContext parses the whole certificate chain, but it accepts empty strings.
   createSecureContext(pair);
   return new X509Certificate(pair.cert).checkPrivateKey(createPrivateKey(pair.key));
 }

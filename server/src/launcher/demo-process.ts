@@ -19,7 +19,7 @@ export interface DemoProcessOptions {
   /** The link that creates the first account, or undefined if an account exists already. */
   readonly link: string | undefined;
   say(words: string): void;
-  /** Is called if the demo could not start, so that the link has not been used. */
+  /** Is called if the demo could not start, in which case `link` still works. */
   linkUnused(): void;
 }
 

@@ -1,8 +1,7 @@
-// Finds free ports on the loopback interface that stay free until the caller listens on them. The kernel assigns ports
-// from its ephemeral range to outgoing connections and to sockets without a fixed port, so a free port from that range
-// may be taken a moment later. This file picks ports below that range (Linux: 32,768 to 60,999; elsewhere from 49,152,
-// RFC 6335 section 6), and each process starts its search at a different port. Port 10,080 is skipped: browsers and
-// fetch refuse it ("bad port" in the Fetch Standard).
+// Finds free ports on the loopback interface that stay free until the caller listens on them. The kernel may hand out a
+// port from its ephemeral range at any moment (Linux: 32,768 to 60,999; elsewhere from 49,152, RFC 6335 section 6), so
+// this file picks ports below that range. Each process starts its search at a different port. The search begins above
+// 10,080, which browsers and fetch refuse ("bad port" in the Fetch Standard).
 
 import { createSocket } from 'node:dgram';
 import { createServer } from 'node:net';

@@ -88,7 +88,10 @@ async function supervise(
   }
 }
 
-/** Waits for all nodes to be ready, but only for a while: a node that cannot start must not delay the announcement for ever. */
+/**
+ * Returns true if "Rockpool is ready" may be printed. At first all nodes and the mailbox must be ready. After a timeout
+ * one node is enough, so that a node that cannot start does not block the message.
+ */
 function mayAnnounce(cluster: LocalCluster, startedMs: number): boolean {
   const ready = cluster.readyNodes();
   const waitsForAll = performance.now() - startedMs < ALL_READY_WAIT_MS;

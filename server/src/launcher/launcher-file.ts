@@ -23,8 +23,8 @@ export interface LauncherFile {
   readonly version: 1;
   readonly nodes: readonly LocalNode[];
   /**
-   * Says whether a start without a mailbox option runs the mailbox. Releases up to 0.3.0 did not store this field, and
-   * a missing field means no.
+   * Whether the mailbox runs if neither --mailbox nor --no-mailbox is given. Releases up to 0.3.0 did not store this
+   * field, and a missing field means no.
    */
   readonly mailbox?: boolean;
 }

@@ -69,7 +69,7 @@ export async function startLocalCluster(options: LocalClusterOptions): Promise<L
     );
   }
   const nodes = await choosePorts(count, former?.nodes ?? []);
-  // The public port is opened before the cluster is created, so that a failure leaves no cluster that nobody can reach.
+  // The public port is opened first, so that no cluster is created if that port is unavailable.
   const certificate = certificateFor(options);
   const mailbox = former === undefined ? (options.mailbox ?? true) : (former.mailbox ?? false);
   const mailboxPort = (options.mailbox ?? mailbox) ? await otherPort(nodes) : undefined;

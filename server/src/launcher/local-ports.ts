@@ -45,8 +45,8 @@ async function tcpPort(wanted: number | undefined, taken: Set<number>): Promise<
 
 async function stunPort(taken: Set<number>): Promise<number> {
   for (let port = STUN_PORT_FIRST; port < STUN_PORT_FIRST + STUN_PORTS_MAX; port += 1) {
-    // The port is reserved before it is tested, because the test binds the UDP port for a moment, in which another
-    // launcher's node could not start.
+    // The port is reserved before it is tested. The test briefly binds the UDP port, which could make another
+    // launcher's node fail to start if the port belongs to that node.
     const holder = taken.has(port) ? undefined : await reserve(port);
     if (holder !== undefined && (await isUdpPortFree(port))) {
       taken.add(port);

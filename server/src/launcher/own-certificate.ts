@@ -75,8 +75,8 @@ function isValid({ validFromDate, validToDate }: X509Certificate): boolean {
 }
 
 /**
- * Returns a message if the certificate is not currently valid. A start is not refused for this reason, because the
- * other machines still need this node's vote and mailbox.
+ * Returns a warning if the certificate has expired or is not valid yet. The machine starts anyway, because the other
+ * machines still need its node's Raft vote and its mailbox.
  */
 export function wrongDates(path: string, { cert }: KeyAndCertificate): string | undefined {
   const leaf = new X509Certificate(cert);

@@ -26,7 +26,7 @@ export function findPhoneAddress(
   return PRIVATE_NETWORKS.flatMap((network) => addresses.filter((it) => network.check(it)))[0];
 }
 
-/** Refuses public addresses, and 127.0.0.1, at which this machine itself opens Rockpool. */
+/** Refuses public addresses. Also refuses 127.0.0.1, where Rockpool already listens for this machine's own browser. */
 export function isPhoneAddress(address: string): boolean {
   if (!isIPv4(address) || address === '127.0.0.1') return false;
   return [...PRIVATE_NETWORKS, ...OTHER_NETWORKS].some((network) => network.check(address));

@@ -1,6 +1,6 @@
-// Creates the TLS certificate of `rockpool up --phone`, and keeps it in the data directory. Phones can only install the
-// certificate of an authority, so an authority is created for this certificate alone. The authority's key is never
-// stored, so a phone that trusts the authority trusts no other certificate.
+// Creates the TLS certificate of `rockpool up --phone`, and stores it in the data directory. Phones can install only CA
+// certificates, so a CA is created to sign this one certificate. The CA's private key is never stored, so nobody can
+// use it to sign other certificates that the phone would trust.
 
 import { X509Certificate } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';

@@ -12,7 +12,7 @@ export type ReverseProxyRoute =
    * an address.
    */
   | { readonly kind: 'redirect'; readonly location: string }
-  /** The request names another host that resolves to this machine. */
+  /** The request's Host header has a name that the proxy does not serve. */
   | { readonly kind: 'foreign' }
   | { readonly kind: 'node'; readonly name: string; readonly path: string }
   | { readonly kind: 'any'; readonly path: string };

@@ -50,10 +50,10 @@ const PROBE_TIMEOUT_MS = 1000;
 /** The limit exists because each proxied WebSocket takes one of about 28,000 local ports. */
 const CONNECTIONS_MAX = 25_000;
 const UPGRADE_TIMEOUT_MS = 5000;
-/** With Node's default of 5 seconds, almost every message would wait two round trips for a new connection. */
+/** With Node's default idle timeout of 5 seconds, most messages would first wait two round trips to reconnect. */
 const IDLE_CONNECTION_MS = 120_000;
 
-/** `ready` knows the mailbox by this name, which no node can have. */
+/** Pass this name to `ReverseProxy.ready` to ask about the mailbox. No node can have this name. */
 export const MAILBOX_UPSTREAM = '/mailbox';
 
 export interface Upstream {
@@ -88,7 +88,7 @@ export interface ReverseProxyOptions {
   readonly machine?: MachineProxyOptions;
 }
 
-/** These options are for a machine with one node, which also answers requests for /n/NAME of any other node. */
+/** These options are for a machine that runs a single node. That node gets the requests for any /n/NAME. */
 interface MachineProxyOptions {
   readonly formerHosts: readonly string[];
   /** If an address is given, the proxy listens only on that address. */
@@ -97,7 +97,7 @@ interface MachineProxyOptions {
   readonly isBehindProxy: boolean;
   /** TURN traffic that arrives at the HTTPS port is forwarded to this port. */
   readonly relayPort: number | undefined;
-  /** The other machines get this machine's clients while its node is not ready. */
+  /** While this machine's node is not ready, requests are forwarded to the other machines. */
   readonly others: OtherMachines | undefined;
   /** The proxy checks at this interval whether the node and the mailbox are ready. */
   readonly probeEveryMs: number;
@@ -115,7 +115,7 @@ class NodeProxy implements ReverseProxy {
   readonly #options: ReverseProxyOptions;
   readonly #servers: Server[] = [];
   readonly #securePorts: SecurePort[] = [];
-  /** With a timeout set, the agent closes an idle connection before the keep-alive time that the server announces runs out. */
+  /** `timeout` makes Node's HTTP agent close an idle connection before the server's keep-alive time ends. */
   readonly #agent = new Agent({ keepAlive: true, timeout: IDLE_CONNECTION_MS });
   readonly #proxy = createProxyServer({ xfwd: true });
   readonly #open = new OpenRequests();
@@ -229,7 +229,7 @@ class NodeProxy implements ReverseProxy {
     return machine && isOfOther ? { kind: 'any', path: route.path } : route;
   }
 
-  /** The proxy sets these headers itself, so a client cannot choose its address. */
+  /** Replaces the forwarding headers that the client has sent, so that it cannot fake its IP address. */
   #setClientAddress({ headers, socket }: IncomingMessage): void {
     const before = this.#options.machine?.isBehindProxy && headers['x-forwarded-for'];
     for (const name of ['x-forwarded-for', 'x-forwarded-host', 'x-forwarded-proto', 'forwarded']) {
@@ -245,8 +245,8 @@ class NodeProxy implements ReverseProxy {
   ): Promise<RemoteNode | undefined> {
     const { machine, upstreams } = this.#options;
     if (route.kind !== 'any' || upstreams.some(({ name }) => this.ready(name))) return undefined;
-    // If no other node is ready, as without a majority, the request stays with the local node, through which known
-    // devices can still connect to each other.
+    // If no other node is ready either, for example without a Raft majority, the local node gets the request. It can
+    // still help known devices to connect to each other.
     const node = await machine?.others?.readyNode().catch(() => undefined);
     if (node === undefined) return undefined;
     request.url = `${node.prefix}${route.path}`;
@@ -318,8 +318,7 @@ class NodeProxy implements ReverseProxy {
     response: ServerResponse,
     port: number,
   ): Promise<void> {
-    // The proxy refuses such a large body itself, because the mailbox would close the connection, which would look as
-    // if the mailbox were down.
+    // The proxy refuses an oversized body itself. The mailbox would just hang up, and so appear to be down.
     if (Number(request.headers['content-length']) > DISCARDED_BYTES_MAX) {
       if (request.httpVersionMajor < 2) response.setHeader('connection', 'close');
       return answerTooLarge(response);

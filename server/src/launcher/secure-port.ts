@@ -95,7 +95,7 @@ function unlessTurn(socket: Socket, relayPort: number | undefined, otherwise: ()
   onFirstByte(socket, (byte) => {
     if (relayPort === undefined || byte > STUN_FIRST_BYTE_MAX) return otherwise();
     const relay = createConnection({ host: LOOPBACK, port: relayPort, noDelay: true });
-    // A failure of the relay closes both sockets, and the client then tries its other paths.
+    // A failure of the relay closes both sockets, and the client then tries its other ICE candidates.
     relay.on('error', () => socket.destroy());
     socket.once('close', () => relay.destroy());
     socket.pipe(relay).pipe(socket);

@@ -17,7 +17,7 @@ type Steps = Iterator<'resolved' | undefined, void>;
 export class PacedQueue {
   readonly #monotonicMs: () => number;
   readonly #jobs: Steps[] = [];
-  /** The time that remains of the current slice is shared by all jobs added within the same event-loop turn. */
+  /** This much of the current time slice is left. All jobs added within the same event-loop turn share it. */
   #leftMs = 0;
   #hasPart = false;
   #isWorking = false;

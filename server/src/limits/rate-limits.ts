@@ -31,26 +31,26 @@ export const RATE_LIMITS = {
   reads: { points: 1200, seconds: 60 },
   /** Limits signals per device. The limit is high because the ICE candidates for many peers come in bursts. */
   signals: { points: 3000, seconds: 60 },
-  /** Limits, per user, invites to the cluster's always-on device, because each invite uses one of that device's few places. */
+  /** Limits, per user, invites to the cluster's always-on device, which can join only a limited number of pools. */
   anchorInvites: { points: 10, seconds: 3600 },
   /** Limits reports of failed connections per user. */
   unconnected: { points: 12, seconds: 3600 },
   /** Limits, per address, the signals of visitors who open a file link. One anonymous session needs about ten signals. */
   visits: { points: 600, seconds: 60 },
-  /** Limits attempts at six-digit codes per address. */
+  /** [NEAR-5] Limits, per address, guesses of the six-digit code with which a page receives a text or a file link. */
   takeOvers: { points: 20, seconds: 60 },
   /**
    * Limits the sockets of apps per address. Any web page can open such a socket, so apps must not use up the allowance
    * of devices.
    */
   appSockets: { points: 240, seconds: 60 },
-  /** The next three limits count apps' room joins, chain updates and signals, per member whose passes the apps use. */
+  /** The next three limits count apps' room joins, chain updates and signals, per member who authorized the apps. */
   appEntries: { points: 120, seconds: 60 },
   appReads: { points: 1200, seconds: 60 },
   appSignals: { points: 6000, seconds: 60 },
   /**
-   * Limits requests to /notify per address. One address may stand for an office, or for a cluster that uses `rockpool
-   * notify`.
+   * Limits requests to /notify per address. The limit is high because one address may be a whole office, or a whole
+   * cluster that sends its pushes through `rockpool notify`.
    */
   notifyAddresses: { points: 3000, seconds: 60 },
   /** Limits requests to /notify per signing device. */

@@ -13,7 +13,7 @@ const NAME = /^(\d{1,16})\.block$/;
 const CHANGES_AT_ONCE_MAX = 3;
 const CRC_BYTES = 4;
 const UNREADABLE: readonly unknown[] = ['ENOENT', 'EIO'];
-/** No real item has the probe's id, except by a chance of 2^-52. */
+/** This block is written to test the disk. A real item's random id is 0 only with a probability of 2^-52. */
 const PROBE = { id: 0, data: Uint8Array.of(0) };
 
 export class BlockFiles {

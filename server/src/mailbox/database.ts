@@ -151,10 +151,10 @@ export class Database {
   /** Rewrites the files in which rows of the range were deleted. No row may have `from` or `to` as its key. */
   async erase({ from, to }: KeyRange): Promise<void> {
     await this.#last;
-    // Compacting an empty range only replaces the log by a table.
+    // Compacting an empty range only flushes LevelDB's write-ahead log into a table.
     await this.#level.compact(from, from);
-    // A row and its deletion may now share a table of the deepest level, which LevelDB compacts only if a table above
-    // overlaps it (google/leveldb#454). Deleting the ends of the range makes such a table.
+    // The flush may put a row and its tombstone into one table of the deepest level. LevelDB compacts such a table only
+    // if a table above overlaps it (google/leveldb#454). Deleting the two end keys of the range creates that overlap.
     await this.write([from, to].map((key) => ({ key, payload: null })));
     await this.#level.compact(from, to);
   }

@@ -1,5 +1,5 @@
-// [STBY-9] Remembers what devices have dropped, so that a mailbox that was offline does not bring the items back. Each
-// drop is stored as a row without a payload.
+// [STBY-9] Keeps a tombstone, called a drop, for each range of items that a device has deleted, so that a mailbox that
+// was offline does not bring the items back. Each drop is stored as a row without a payload.
 
 import { createHash } from 'node:crypto';
 import { MAILBOX_KEY_LIFE_MAX_MS } from '@rockpool/protocol/limits';
@@ -9,8 +9,8 @@ import { type ItemRow, type StreamName, streamKey } from './catalog/entries.ts';
 import { type Drop, decodeDrop, dropKey, KEY_ONLY_PAYLOAD, WHOLE_NAMESPACE } from './rows.ts';
 
 /**
- * Beyond these counts, a drop is stored without its range, and only stops the handover of older items of its namespace
- * or stream. No member can therefore fill the disk with drops.
+ * These limits keep a member from filling the disk with drops. Beyond them, a drop is stored without its range. It then
+ * only makes the mailbox refuse older items of that namespace or stream when a standby sends them.
  */
 const DROPS_MAX = { all: 200_000, ofStream: 256 };
 const NO_RANGE = { from: -1, to: -1 };
@@ -23,7 +23,7 @@ export class Drops {
   readonly #byPool = new Map<string, Map<string, readonly Drop[]>>();
   #count = 0;
 
-  /** Without a slice, the whole namespace is dropped. Returns the database operations to write. */
+  /** Records the deletion of a slice, or without one of the whole namespace. Returns the operations to write. */
   record(pool: string, slice: Slice | undefined, order: number, nowMs: number): Operation[] {
     const when = { pool, order, endMs: nowMs + MAILBOX_KEY_LIFE_MAX_MS };
     if (slice === undefined)
@@ -47,7 +47,7 @@ export class Drops {
     return [...included.map(deletionOf), { key: dropKey(drop), payload: KEY_ONLY_PAYLOAD }];
   }
 
-  /** Returns the rows to delete. */
+  /** Loads a stored drop. Returns the operations that delete the earlier drops that it covers. */
   load(key: Buffer): Operation[] {
     return this.add(decodeDrop(key)).slice(0, -1);
   }
@@ -65,7 +65,7 @@ export class Drops {
     );
   }
 
-  /** Forgets the drops that no item can outlive any more. Returns the rows to delete. */
+  /** Forgets the drops that are so old that all items they could cover have expired. Returns the rows to delete. */
   expire(nowMs: number): Operation[] {
     const ended: Drop[] = [];
     for (const [pool, streams] of this.#byPool)

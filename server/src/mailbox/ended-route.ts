@@ -1,5 +1,6 @@
-// [BKP-18] Serves the route on which a node tells a mailbox which pools and accounts have ended. An id that the node
-// does not know counts as not ended, because the cluster may have been restored from an earlier day.
+// [BKP-18] Serves the route on which a node tells a mailbox which pools and accounts have ended (are deserted or
+// deleted), so that their backups can be erased. An id that the node does not know counts as not ended, because the
+// cluster may have been restored from an earlier day.
 
 import { ClusterError } from '@rockpool/cluster';
 import {
@@ -18,7 +19,7 @@ import { ENDED_BYTES_MAX, ENDED_PATH, endedSchema } from '../node-messages/ended
 import { isMailboxToken } from '../node-messages/mailbox-heartbeat.ts';
 import { acceptOnlyCbor, readBody, sendCbor } from '../push/cbor-routes.ts';
 
-/** A mailbox sends many requests in one round, so the list of all accounts is cached for this long. */
+/** The list of all accounts is cached for this long, because a mailbox needs many requests to ask about all backups. */
 const SLOTS_KEPT_MS = 600_000;
 const BARRIER_TIMEOUT_MS = 2_000;
 
@@ -34,8 +35,8 @@ export async function endedRoute(app: FastifyInstance, deps: Deps): Promise<void
     const pool = await commands.view.pool(poolRef(id));
     if (pool !== undefined) {
       if (!(await isDeserted(commands, pool))) return false;
-      // A deleted account never comes back, but a lagging node may have missed a new member, so the pool is read again
-      // after a barrier.
+      // A lagging node may have missed a new member, so the pool is read again after a Raft read barrier. Accounts need
+      // no barrier, because a deleted account never comes back.
       await commands.cluster.barrier(pool.ref[0], { timeoutMs: BARRIER_TIMEOUT_MS });
       return isDeserted(commands, (await commands.view.pool(pool.ref)) ?? pool);
     }
@@ -57,7 +58,7 @@ export async function endedRoute(app: FastifyInstance, deps: Deps): Promise<void
     try {
       for (const id of all.values()) if (await hasEnded(id)) ids.push(id);
     } catch (error) {
-      // Without a Raft majority, the remaining ids wait for the next round.
+      // Without a Raft majority, the remaining ids count as not ended. The mailbox asks about them again later.
       if (!(error instanceof ClusterError)) throw error;
     }
     return sendCbor(reply, { ids });
@@ -74,7 +75,7 @@ async function slotsOfUsers(commands: CommandContext): Promise<ReadonlyMap<strin
 
 async function isGone({ view }: CommandContext, user: Ref): Promise<boolean> {
   if ((await view.account(user)).deleted) return true;
-  // A branch that is collected after a restore may still replace the chain entry that closed the account.
+  // After a cluster restore, devices may have sent a fork of the chain that replaces the entry that closed the account.
   return (await view.user(user))?.credentials.length === 0 && !(await view.branches(user));
 }
 

@@ -1,4 +1,4 @@
-// [STBY-6] Tracks the rows that a mailbox has lost through damage, until a standby has handed them over.
+// [STBY-6] Tracks the rows that a mailbox has lost through damage, until a standby has sent its copies of them.
 
 import type { Replica } from './standby/replica.ts';
 

@@ -18,7 +18,10 @@ export function databaseIn(dataDir: string): string {
   return join(dataDir, 'mailbox.leveldb');
 }
 
-/** A damaged database is rebuilt first. Checking the tables takes seconds per gigabyte, so a takeover should skip the check. */
+/**
+ * A damaged database is rebuilt first. Checking LevelDB's tables takes seconds per gigabyte, so a standby that is
+ * becoming the active mailbox should skip the check.
+ */
 export async function openStore(options: OpenOptions, checksTables = true): Promise<Store> {
   const dir = databaseIn(options.dataDir);
   const gaps = await Database.repair(dir, checksTables);

@@ -1,7 +1,10 @@
 // [BOX-4] Lists the reasons for which the mailbox refuses a request. Devices use only the HTTP status; the sentence is
 // for people who send requests by hand.
 
-/** A refused body up to this size is discarded as it arrives. Closing the connection instead would hide the status from a browser. */
+/**
+ * The body of a refused request is read and discarded up to this size. If the connection were closed instead, a browser
+ * would not see the HTTP status.
+ */
 export const DISCARDED_BYTES_MAX = 16 * 1024 * 1024;
 
 const REFUSALS = {

@@ -22,8 +22,8 @@ import type { ItemRow } from './catalog/entries.ts';
 import { Refusal } from './refusal.ts';
 
 /**
- * `items` bounds the memory use. A namespace lists at most one range per item, so `namespaceItems` and
- * `namespaceStreams` keep the answer to a `look` within MAILBOX_ANSWER_BYTES_MAX.
+ * `items` bounds the memory use. `namespaceItems` and `namespaceStreams` keep the answer to a `look` request within
+ * MAILBOX_ANSWER_BYTES_MAX, because that answer lists at most one range per item.
  */
 export const COUNTS_MAX = {
   items: 1_000_000,

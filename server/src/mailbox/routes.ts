@@ -38,9 +38,9 @@ import type { StoreKeeper } from './store-keeper.ts';
 import type { TicketChecker } from './ticket-checker.ts';
 import type { Waits } from './waits.ts';
 
-/** The rate limit points that a request costs if its ticket is invalid, and for each hundred streams that it lists. */
+/** A request costs these extra rate limit points for an invalid ticket, and for each hundred streams that it lists. */
 const POINTS = { badTicket: 5, hundredStreams: 1 } as const;
-/** An item in the answer to `people` is read from the store, so it counts as this many listed streams. */
+/** For the rate limit, each item in the answer to a `people` request counts as this many streams: it costs a read. */
 const STREAMS_PER_PERSON = 20;
 const DONE = { v: 1 } as const;
 
@@ -54,7 +54,7 @@ export interface RouteDeps {
   health(): MailboxHealth;
   /** Returns the key under which the per-address limits count the request. */
   addressOf(request: FastifyRequest): string;
-  /** With `withCopy`, a standby is ready only once it has copied all that it can. */
+  /** With `withCopy`, a standby is ready only once it has replicated all that it can from the active mailbox. */
   isReady(withCopy: boolean): boolean;
   /** Runs a request. With standbys, resolves only once the standbys have every change that the answer reflects. */
   serve<T>(request: () => Promise<T>): Promise<T>;
@@ -243,7 +243,7 @@ async function wait(
       ? lists.resolve(first, list)
       : checked.map((ticket, place) => ({ place, ticket, cursor: namespaces[place]?.cursor }));
   if (waited === undefined) return { v: 1, changed: [], listed: 0 };
-  // A short request that stands for a long list costs as much as the requests that it replaces.
+  // A request with one ticket for a whole list of pools is charged like the separate requests that it replaces.
   if (list)
     await limits.consume(
       'mailboxAddresses',

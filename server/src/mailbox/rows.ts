@@ -14,16 +14,16 @@ export const POSITION_KEY = Buffer.from('p');
 
 /** This payload is used for rows whose key contains all the information. */
 export const KEY_ONLY_PAYLOAD = Uint8Array.of(1);
-/** In a drop of a whole namespace, this value takes the place of the hash of a stream's name. */
+/** When a whole namespace is deleted, the tombstone (`Drop`) has this value instead of the hash of a stream's name. */
 export const WHOLE_NAMESPACE = Buffer.alloc(16).toString('hex');
 
 /**
- * Table `i` has the items' metadata, `d` the bytes of items that are not in a block file, `s` the namespaces' switches,
- * `g` the drops, and `e` the erasures of backup objects.
+ * Table `i` has the items' metadata, `d` the bytes of items that are not in a block file, and `s` the namespaces'
+ * on/off switches. `g` has the tombstones of deleted items (`Drop`), and `e` those of erased backup objects.
  */
 type Table = 'i' | 'd' | 's' | 'g' | 'e';
 
-/** A drop removes those items of a stream that overlap the drop's range and whose `order` is not above the drop's `order`. */
+/** A drop is a tombstone. It deletes the stream's items that overlap its range and have the same or a lower `order`. */
 export interface Drop {
   readonly pool: string;
   readonly stream: string;
@@ -49,8 +49,8 @@ const DROP_NUMBERS_AT = POOL_END + WHOLE_NAMESPACE.length / 2;
 const AT = { kind: 32, hasReader: 33, account: 34, reader: 66, name: 98 } as const;
 
 /**
- * The row has no space for a flag that version 0.5.0 would ignore, so an ordered item is marked by subtracting this
- * fraction from its expiry time.
+ * An item whose `order` is reliable (see `isUnordered`) is marked by subtracting this fraction from its expiry time.
+ * The row has no space for a real flag, because version 0.5.0 must still be able to read it.
  */
 const ORDERED_MARK = 0.5;
 
@@ -85,7 +85,7 @@ export function poolIn(key: Buffer): string {
   return key.toString('hex', 1, POOL_END);
 }
 
-/** The period comes first in the key, so that old erasures form one range. */
+/** Returns the key of an erased object's tombstone. Its 30-day period comes first, so that old keys form one range. */
 export function erasureKey(period: number, hash: Buffer): Buffer {
   const start = Buffer.alloc(5, 'e');
   start.writeUInt32BE(period, 1);

@@ -7,7 +7,7 @@ import type { Store } from './store.ts';
 
 /** One step runs each second, and reads at most this much. */
 const STEP = { bytes: 2 * 1024 * 1024, rows: 256 };
-/** The pause grows with the duration of a pass, so that the scrub of a large store runs for a twentieth of the time. */
+/** The pause after a full scan grows with the scan's duration, so that scrubbing takes a twentieth of the time. */
 const PAUSE = { minMs: 60_000, perPassMs: 20 };
 
 export class Scrub {
@@ -20,7 +20,7 @@ export class Scrub {
     this.#beginMs = nowMs();
   }
 
-  /** Reading is enough: the store discards a damaged item, and rejects if a table is damaged. */
+  /** Reads the next rows. The store itself discards an item that turns out damaged, and rejects for a damaged table. */
   async step(store: Store): Promise<void> {
     if (this.#nowMs() < this.#beginMs) return;
     if (this.#from === COMPARED.from) await store.verify();

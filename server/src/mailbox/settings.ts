@@ -34,7 +34,7 @@ export interface Bucket {
 }
 
 export interface BackupSettings {
-  /** The place is the path of a directory, or a bucket. */
+  /** The backups are stored in this directory or S3 bucket. */
   readonly place: string | Bucket;
   readonly quotaBytes: number;
   readonly poolBytes: number;
@@ -50,7 +50,7 @@ export interface FreeMin {
 export interface MailboxSettings {
   /** Without these settings, the mailbox keeps no pool backups. */
   readonly backup?: BackupSettings | undefined;
-  /** The folder of the daily backups also gets a copy of the pool backups. */
+  /** The pool backups are also copied into this folder, which holds the daily cluster backups. */
   readonly backupDir?: string | undefined;
   readonly dataDir: string;
   readonly nodes: readonly string[];
@@ -60,7 +60,7 @@ export interface MailboxSettings {
   readonly trustedProxies: readonly string[];
   /** In a cluster of several machines, this host name resolves to all of them. */
   readonly machinesHost: string | undefined;
-  /** This secret is the cluster secret of the nodes. Without it, the nodes do not tell which backups have ended. */
+  /** Without this cluster secret, the nodes do not tell which backups belong to deleted accounts or deserted pools. */
   readonly secret?: string | undefined;
   /** A mailbox with standbys needs the cluster secret, and the address (HOST:PORT) at which the other mailboxes reach it. */
   readonly peer?: { readonly address: string; readonly secret: string } | undefined;
@@ -243,8 +243,8 @@ export function readMailboxSizes(env: Environment, options: Partial<Options> = {
 }
 
 /**
- * A node may share the disk. The mailbox stops writing before the node would, so that members who have filled the disk
- * can still be removed.
+ * A node may share the disk. The mailbox stops writing while the node still has space, so that the node can still
+ * record the removal of a member who has filled the disk.
  */
 function bytesReservedForNodes(env: Environment): number {
   const name = 'ROCKPOOL_DISK_FREE_MIN';

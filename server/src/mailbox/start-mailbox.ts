@@ -33,7 +33,7 @@ import { StoreKeeper } from './store-keeper.ts';
 import { TicketChecker } from './ticket-checker.ts';
 import { Waits } from './waits.ts';
 
-/** A file may fill only this share of a quota, because proofs and padding enlarge its blocks. */
+/** A file may have at most this share of a quota, because hash proofs and padding make it larger when stored. */
 const FILE_SHARE_MAX = 0.85;
 /** A full `put` takes this long at 60 kbit/s. */
 const REQUEST_TIMEOUT_MS = 300_000;

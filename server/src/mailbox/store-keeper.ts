@@ -1,5 +1,5 @@
-// Keeps the store of a mailbox usable: reopens the store after a failed write or a lost directory, sweeps and scrubs
-// it, and watches its disk.
+// Keeps the store of a mailbox usable: reopens the store after a failed write or a lost directory, deletes expired
+// items, scans for damage, and watches the disk.
 
 import { freeBytesAt } from '@rockpool/cluster';
 import { MAILBOX_PUT_BYTES_MAX } from '@rockpool/protocol/limits';
@@ -22,7 +22,7 @@ export interface KeeperOptions extends Omit<OpenOptions, 'discarded' | 'lost' | 
   reopened(): void;
   /** Is called when single damaged rows were discarded. Another mailbox may still have these rows. */
   discarded(): void;
-  /** Is called when the store has lost too much to be repaired by a comparison while it serves. */
+  /** Is called when the store has lost so much mail that a standby should take over. */
   damaged(): void;
 }
 
@@ -142,7 +142,7 @@ export class StoreKeeper {
     return this.freeBytes - MAILBOX_PUT_BYTES_MAX < this.#options.freeMin[kind];
   }
 
-  /** [STBY-9] Adopts the rows that a standby offers. Throws a Refusal if the rows cannot be stored. */
+  /** [STBY-9] Stores the rows that so far only a standby has. Throws a Refusal if the rows cannot be stored. */
   adopt(rows: readonly StoredRow[]): Promise<OfferAnswer> {
     const bytes = rows.reduce((sum, { data }) => sum + (data?.length ?? 0), 0);
     if (bytes > 0) this.reserveSpace(bytes, false);

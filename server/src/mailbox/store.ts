@@ -50,9 +50,9 @@ import {
 import type { OfferAnswer, StoredRow } from './standby/changes.ts';
 import { type Block, Replica } from './standby/replica.ts';
 
-/** Switches never expire, so the number of namespaces needs a limit of its own. */
+/** Namespaces need a limit of their own, because one that only holds a pool's on/off switch never expires. */
 const NAMESPACES_MAX = 100_000;
-/** A `read` chooses its items at most this many times, if items are replaced or found damaged meanwhile. */
+/** A `read` is tried at most this many times if the items that it has chosen are replaced or turn out damaged. */
 const READ_TRIES_MAX = 8;
 /**
  * LevelDB frees the space of deleted rows only in a compaction. A compaction is requested when the deleted rows reach
@@ -68,7 +68,7 @@ const PAUSES_PER_ERASING = 20;
 const EXPIRE_DROPS_EVERY_MS = 3600_000;
 /** An item's row and its deletion take about this many bytes. */
 const ROW_BYTES = 300;
-/** [STBY-9] Each term has a range of this many `order` values. */
+/** [STBY-9] Each term (period of one active mailbox) has its own range of this many `order` values. */
 const ORDERS_PER_TERM = 2 ** 36;
 const MS_PER_ORDER = 100;
 
@@ -102,7 +102,7 @@ export class Store {
   readonly #options: StoreOptions;
   readonly #database: StoreDisk['rows'];
   readonly #blocks: StoreDisk['blocks'];
-  /** Adoptions run one at a time, because two standbys may offer the same item at once. */
+  /** Rows from standbys are stored one request at a time, because two standbys may send the same item at once. */
   readonly #adoptions = new SerialQueue();
   #drops = new Drops();
   /** Maps a pool id to the pool's newest write, until that write is durable. */
@@ -279,8 +279,8 @@ export class Store {
   }
 
   /**
-   * [BOX-3] Deleted items must be erased from the files, because members keep the keys for weeks: whoever gets the disk
-   * and a device could otherwise read the items.
+   * [BOX-3] Compacts LevelDB so that deleted items leave its files. Devices keep the encryption keys for weeks, so
+   * whoever got hold of this disk and of a device could otherwise read those items.
    */
   async #eraseIfDue(): Promise<void> {
     const { nowMs } = this.#options;
@@ -400,7 +400,7 @@ export class Store {
 
   async #adoptItem(item: ItemRow, data: Uint8Array | undefined, wasLost: boolean) {
     const isOver = () =>
-      // An old `status` item would undo a receipt.
+      // An outdated `status` item would take back a device's delivery receipts.
       item.kind === 'status' ||
       item.expiryMs <= this.#options.nowMs() ||
       (wasLost ? this.#drops.ends(item) : this.#drops.mayEnd(item));

@@ -1,5 +1,5 @@
-// [BOX-1] Checks tickets with the public key that the nodes give out. A restore or renewal creates a new key, so an
-// invalid signature makes the mailbox ask the nodes again.
+// [BOX-1] Checks devices' access tickets with the public key that the nodes give out. An invalid signature makes the
+// mailbox ask the nodes again, because restoring the cluster or renewing its secret changes the key.
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createSignatureVerifier } from '@rockpool/auth';
@@ -16,8 +16,8 @@ import { Refusal } from './refusal.ts';
 /** A node is asked at most this often, however many tickets are invalid. */
 const ASK_EVERY_MS = 1000;
 /**
- * Tickets signed with a replaced key are accepted for at most this long, even if no device presents a ticket with the
- * new key.
+ * The key is also polled at this interval, so that a replaced key stops working even if no device presents a ticket
+ * with the new one.
  */
 const FOLLOW_EVERY_MS = 10_000;
 const ASK_TIMEOUT_MS = 3000;

@@ -91,9 +91,8 @@ export class TicketIssuer {
       const key = (await this.#key())?.point;
       return key === undefined ? sendError(reply, 'CLUSTER_UNAVAILABLE') : sendCbor(reply, { key });
     });
-    // The reverse proxy sends these paths to the mailbox if there is one. Without these routes, a node would answer
-    // with the web page. The status is 204 because every page makes this request, and browsers would log a 404 as an
-    // error.
+    // A node gets these paths only if the cluster has no mailbox, and would otherwise answer them with the web page.
+    // The status is 204 because every page makes this request, and browsers would log a 404 as an error.
     app.get(MAILBOX_PATH, async (_request, reply) =>
       reply.code(204).header('cache-control', 'no-store').send(),
     );
@@ -112,7 +111,7 @@ export class TicketIssuer {
     if (!(await isMember())) await view.catchUp(pool);
     if (!(await isMember())) return undefined;
     const listed = (await view.pool(pool))?.members.find((member) => equalRefs(member.user, user));
-    // [DIR-33] A member whose join was collected but is not in the chain yet has no listed role.
+    // [DIR-33] After a cluster restore, a member whose lost join has been sent in but not yet appended has no role.
     return listed?.role ?? 'member';
   }
 

@@ -5,7 +5,7 @@
 import type { Cluster } from '@rockpool/cluster';
 
 const CHECK_EVERY_MS = 1_000;
-/** This many checks take longer than a Raft election. */
+/** The node counts as cut off after this many failed checks in a row, which together outlast a Raft election. */
 const CUT_OFF_CHECKS = 3;
 
 type Watched = Pick<Cluster, 'ready'> & {
@@ -17,7 +17,10 @@ export class CutOffWatch {
   readonly #onCutOff: () => void;
   #checks = 0;
 
-  /** `onCutOff` is called only once each time the node is cut off, so that clients can come back and stay if no node is ready. */
+  /**
+   * `onCutOff` asks the clients to reconnect. It is called only once per outage, so that clients who find no better
+   * node can come back and stay.
+   */
   constructor(cluster: Watched, onCutOff: () => void) {
     this.#cluster = cluster;
     this.#onCutOff = onCutOff;

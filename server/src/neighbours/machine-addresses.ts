@@ -8,11 +8,11 @@ import { type Cluster, parseAddress } from '@rockpool/cluster';
 import { addressesByDns, CLIENT_ADDRESS_HEADER } from './other-machines.ts';
 
 export const LOOKUP_EVERY_MS = 15_000;
-/** Each added address costs every connection a request, so the number is limited. */
+/** At most this many IP addresses are added for a STUN or TURN URL, because each costs every connection a request. */
 const NAMED_ADDRESSES_MAX = 3;
 /** `turns:` URLs are left out, because their certificate needs the host name. */
 const NAMED_SERVER = /^(?:stun|turn):([a-z\d][^:]*):/i;
-/** No more URLs fit into a frame. */
+/** A frame to a client has space for only this many URLs. */
 const URLS_MAX = 16;
 
 /** Describes the STUN servers and relays that are announced to clients. */
@@ -33,8 +33,8 @@ export class MachineAddresses {
   }
 
   /**
-   * Returns a function that stops the lookups. `addressesOf` may decline a lookup, and is bypassed in favour of DNS
-   * once nodes run on several machines.
+   * Starts regular lookups, and returns a function that stops them. `addressesOf` may skip DNS, so it is used only
+   * while the nodes run on one machine.
    */
   start({ nodes }: Pick<Cluster, 'nodes'>, addressesOf: typeof addressesByDns): () => void {
     const refresh = () => {
@@ -79,8 +79,8 @@ export class MachineAddresses {
   }
 
   /**
-   * Returns the URLs, plus copies in which the host name is replaced by addresses that answer. One more address is
-   * added than machines may fail.
+   * Returns the URLs, plus copies in which the host name is replaced by IP addresses that answer. The cluster survives
+   * one failed machine, or two out of five, so two or three addresses are added.
    */
   addTo(urls: readonly string[]): readonly string[] {
     const added = urls.flatMap((url) => {

@@ -4,10 +4,10 @@ import { lookup } from 'node:dns/promises';
 import { Agent, get, type RequestOptions } from 'node:http';
 import { get as getByTls, Agent as TlsAgent } from 'node:https';
 
-/** A machine's reverse proxy serves these nodes of its own under /n/NAME/. */
+/** By default a machine's nodes have these names. Its reverse proxy serves each under /n/NAME/. */
 const NODES = ['1', '2', '3'];
 export const CHALLENGE = /^\/\.well-known\/acme-challenge\/[\w-]{1,200}$/;
-/** A search result is reused for this long, because a page and its files are requested at the same time. */
+/** The result of a search for a ready node is reused this long, because a page and its files are requested together. */
 const REUSE_MS = 5_000;
 const PROBE_TIMEOUT_MS = 1_500;
 const ANSWER_BYTES_MAX = 1_024;

@@ -7,7 +7,7 @@ import { addressKey } from '../limits/rate-limits.ts';
 
 /** Each open request uses one of about 28,000 local ports. A device keeps one request open while it waits for mail. */
 const REQUESTS_MAX = { all: 12_000, ofAddress: 1_000 };
-/** If a request's body stays silent for this long after the server has hung up, the stalled body is assumed to be the cause. */
+/** If the server has hung up and the client sends no more of the body for this long, the upload counts as stalled. */
 const STALLED_MS = 1000;
 
 /** Sets the headers so that an HTTP/1.1 server can tell where the request's body ends. */
@@ -22,9 +22,9 @@ export function frameBody(request: IncomingMessage | Http2ServerRequest): void {
 export type BodyFault = 'tooLarge' | 'stalled';
 
 /**
- * Watches a request's body, because a server hangs up on a body that is too large or has stalled, and the server's
- * refusal is then often lost. After a failure, the returned function discards the rest of the body, and tells whether
- * the body was at fault.
+ * Watches a request's body. The node or mailbox hangs up on a body that is too large or has stalled, and its error
+ * response is then often lost. If forwarding fails, call the returned function: it discards the rest of the body, and
+ * tells whether the body was the cause.
  */
 export function measureBody(
   request: IncomingMessage,

@@ -10,8 +10,9 @@ export const MAILBOXES_MAX = 64;
 export const HEARTBEAT_ANSWER_BYTES_MAX = 32 * 1024;
 
 /**
- * A mailbox that has served alone outranks the first choice among empty mailboxes, so that a cluster can grow without
- * losing mail. Each takeover uses a higher term than `servedAlone`.
+ * The nodes' choice of an active mailbox has a term, and the highest term wins. New, empty mailboxes start at `first`.
+ * A mailbox that has served without standbys has `servedAlone`, so it stays active and keeps its mail when the cluster
+ * grows. Each failover uses a still higher term.
  */
 export const TERMS = { first: 1, servedAlone: 2 } as const;
 
@@ -22,7 +23,7 @@ const mailbox = { id: text(36), address };
 export const choiceSchema = map({ term: uint(), ...mailbox });
 export type Choice = SchemaType<typeof choiceSchema>;
 
-/** A position consists of the term in which a mailbox's newest change was made, and the count of the mailbox's changes. */
+/** As in a Raft log, a replication position is the term of a mailbox's newest change, and the count of its changes. */
 export const positionSchema = map({ term: uint(), index: uint() });
 export type Position = SchemaType<typeof positionSchema>;
 export const NO_POSITION: Position = { term: 0, index: 0 };
@@ -39,10 +40,12 @@ export const holdersSchema = map({
 export type Holders = SchemaType<typeof holdersSchema>;
 
 /**
- * `percent` is the progress of a standby's comparison. `needsLeader` means that the Raft leader must receive the
- * heartbeat before it is answered. `hasSurplus` says whether the standby has mail or objects for which the active
- * mailbox had no space, and is absent until the standby has compared. `isInDoubt` means that the standby is comparing
- * again, because it or the active mailbox has found damage. `isRefused` means that the active mailbox's port is closed.
+ * Describes a mailbox's replication state.
+ * - `percent`: how far a standby has got in comparing its data with the active mailbox's.
+ * - `needsLeader`: the Raft leader must receive the heartbeat before it is answered.
+ * - `hasSurplus`: the standby has data for which the active mailbox had no space. Is absent until it has compared.
+ * - `isInDoubt`: the standby is comparing again, because it or the active mailbox has found damage.
+ * - `isRefused`: the active mailbox's port is closed.
  */
 const copySchema = map(
   { position: positionSchema, percent: uint(100) },
@@ -81,7 +84,7 @@ export function termAfter(choice: Choice | undefined): number {
   return choice ? Math.max(choice.term, TERMS.servedAlone) + 1 : TERMS.first;
 }
 
-/** Two leaders may choose in the same term, so ids break the tie. */
+/** Two Raft leaders may each choose an active mailbox with the same term, so the mailboxes' ids break the tie. */
 export function newerChoice(one: Choice | undefined, other: Choice | undefined) {
   if (one === undefined || other === undefined) return one ?? other;
   return other.term > one.term || (other.term === one.term && other.id > one.id) ? other : one;

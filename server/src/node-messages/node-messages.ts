@@ -31,7 +31,7 @@ import { choiceSchema, heartbeatSchema, holdersSchema } from './mailbox-heartbea
 export const NODE_MESSAGE_BYTES_MAX = 64 * 1024;
 /** A presence entry takes about 130 bytes of a message. */
 export const PRESENCE_ENTRIES_PER_MESSAGE_MAX = 400;
-/** A `reset` may be split into this many messages, which is enough if every socket of a node watches 64 pools. */
+/** A full presence list (`reset`) may take this many messages, enough if every socket of a node watches 64 pools. */
 export const RESET_PARTS_MAX = 2048;
 
 /** This is the latest time that a Date can represent. */
@@ -69,9 +69,9 @@ const nodeMessageSchema = union('type', {
     seq: uint(),
     changes: array(changeEntry, PRESENCE_ENTRIES_PER_MESSAGE_MAX, 1),
   }),
-  /** Renews the sender's lease. `seq` is the sender's newest delta, so that the receiver notices a lost delta. */
+  /** Keeps the sender's presence list from expiring. `seq` is its newest delta, so that a lost delta is noticed. */
   lease: map({ v, type: oneOf('lease'), ...source, seq: uint() }),
-  /** Asks the receiver for a reset. */
+  /** Asks the receiver for its full presence list, as a `reset` message. */
   ask: map({ v, type: oneOf('ask') }),
   /** Carries a signal for a device that is connected to the receiver. The devices encrypt the body. */
   signal: map({
@@ -113,7 +113,10 @@ const nodeMessageSchema = union('type', {
     to: bytes(32),
     body: bytesUpTo(SIGNAL_BODY_BYTES_MAX, 1),
   }),
-  /** Asks for a report, for the administrators' page. Without `level`, a node of 0.5.0 leaves out `unconnected` and `alerts`. */
+  /**
+   * Asks for the receiver's status, for the administrators' page. If `level` (the cluster version) is missing, a node
+   * of 0.5.0 leaves `unconnected` and `alerts` out of its `report`.
+   */
   askReport: map({ v, type: oneOf('askReport'), id: bytes(16) }, { level: uint() }),
   /**
    * `away` counts the peers that the sender cannot reach. `committed` and `applied` are sums of the indexes of all Raft
@@ -134,8 +137,8 @@ const nodeMessageSchema = union('type', {
     {
       unconnected: array(tuple(text(16), relayFaultSchema), UNCONNECTED_MAX),
       /**
-       * A node with a webhook reports the findings that were open after the newest alert, and its own consecutive
-       * failed deliveries.
+       * Only a node with an alert webhook sends this. `open` has the problems that were unresolved after the newest
+       * alert, and `failures` counts the node's consecutive failed deliveries.
        */
       alerts: map({ sentMs: uint(), open: findingsSchema, failures: uint() }),
     },
@@ -151,8 +154,8 @@ const nodeMessageSchema = union('type', {
   /** The operator has dismissed the warning about the lost chains that were reported so far. */
   lostDismissed: map({ v, type: oneOf('lostDismissed') }),
   /**
-   * Carries a heartbeat that the sender received from a mailbox, and the newest choice that the sender knows. A message
-   * with neither announces that the sender understands `copy` and `holders`.
+   * Carries a heartbeat that the sender received from a mailbox, and the sender's view of which mailbox is active
+   * (`choice`). A message with neither announces that the sender understands the fields `copy` and `holders`.
    */
   mailbox: map(
     { v, type: oneOf('mailbox') },

@@ -1,5 +1,5 @@
-// Sends signals that follow each other closely to another node as one message, because each message wakes a second thread at both
-// nodes (HUB-15).
+// [HUB-15] Batches the signals for another node into one message if they follow each other closely, because each
+// message wakes the cluster's thread at both nodes.
 
 import type { Bytes } from '@rockpool/protocol';
 import { NODE_MESSAGE_BYTES_MAX } from './node-messages.ts';

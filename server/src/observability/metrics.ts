@@ -6,8 +6,8 @@ import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom
 import { type MetricSources, stateGauges } from './state-gauges.ts';
 
 /**
- * These gauges of prom-client are removed because they are named like counters. The metrics without `_total` give the
- * same numbers by type.
+ * These default gauges of prom-client are removed, because Prometheus reserves the suffix `_total` for counters. The
+ * gauges without that suffix give the same numbers, split by type.
  */
 const MISNAMED = [
   'nodejs_active_handles_total',

@@ -5,8 +5,8 @@ import { decodeKnownFields, encodeCbor, map, oneOf, uint } from '@rockpool/proto
 /** This header's value differs for each running mailbox, so that `rockpool doctor` notices two mailboxes under one host name. */
 export const INSTANCE_HEADER = 'rockpool-mailbox';
 /**
- * A mailbox sends this header while its bucket keeps old versions. Only operators need to know, so the fact is not in
- * the answer for devices.
+ * A mailbox sends this header while its S3 bucket keeps old versions of deleted objects. Only operators need to know,
+ * so the fact is not in the body that devices read.
  */
 export const VERSIONS_HEADER = 'rockpool-bucket-versions';
 
@@ -15,8 +15,8 @@ export const ERROR_HEADER = 'rockpool-mailbox-trouble';
 
 export const mailboxHealthFields = {
   /**
-   * In order, the values mean: the disk is full, the disk fails, the disk has no space for files, the store of backups
-   * fails, and the quota of backups is nearly used up.
+   * `full` and `cannotWrite` are about the disk, and `noFiles` means that it has no space for files. `noStore` means
+   * that the store of backups fails, and `quota` that their quota is nearly used up.
    */
   trouble: oneOf('full', 'cannotWrite', 'noFiles', 'noStore', 'quota'),
   /** Counts the items and objects that the mailbox has lost and not got back. */
@@ -26,7 +26,7 @@ export const mailboxHealthFields = {
 export interface MailboxHealth {
   /** Is set for a mailbox that is running but cannot do all of its job. */
   readonly trouble?: 'full' | 'cannotWrite' | 'noFiles' | 'noStore' | 'quota';
-  /** Counts the mailbox's damaged items that no copy has replaced. */
+  /** Counts the mailbox's damaged items that are not repaired yet. */
   readonly damaged?: number;
 }
 

@@ -1,6 +1,6 @@
-// Pairs a new device with a device of an account, so that the account can add it. The new device waits at its node under a code. The
-// other device sends that code to any node, and from then on the nodes pass messages between the two. Everything is in memory and lasts
-// minutes. The nodes do not interpret the messages: the devices verify them.
+// Connects a new device with an existing device of an account, so that the account can add it. The new device gets a
+// pairing code from its node, and waits. The existing device sends that code to any node, and from then on the nodes
+// forward messages between the two devices, which verify them. All state is in memory and lasts only minutes.
 
 import {
   accept,
@@ -57,13 +57,13 @@ export interface PairingsPorts {
   after(delayMs: number, run: () => void): () => void;
 }
 
-/** A code serves either to add a new device, or to hand something over to a nearby page. */
+/** A code serves either to add a new device, or to send a text or a file link to a page without an account. */
 type CodeUse = 'device' | 'handOver';
 
 /** The other device is either a socket of this node, or a pairing id at another node. */
 type OtherSide = { readonly socket: PairingSocket } | { readonly node: string; readonly id: Bytes };
 
-/** In this state, a new device waits under its code. */
+/** In this state, a new device has a code, and waits for another device to send it. */
 interface Waiting {
   readonly step: 'waiting';
   readonly code: string;
@@ -102,12 +102,12 @@ export class Pairings {
     this.#ports = ports;
   }
 
-  /** Returns whether the socket waits under a code, has sent a code, or is paired. */
+  /** Returns whether the socket has an open code, has sent another device's code, or is paired. */
   has(socket: PairingSocket): boolean {
     return this.#states.has(socket);
   }
 
-  /** Lets the socket's device wait under a new code. An earlier code of the socket becomes void. */
+  /** Issues a new pairing code to the socket's device. An earlier code of the socket becomes invalid. */
   openCode(
     socket: PairingSocket,
     use: CodeUse = 'device',
@@ -122,7 +122,7 @@ export class Pairings {
     return accept({ code, expiry: this.#ports.nowMs() + PAIRING_LIFE_MS });
   }
 
-  /** Pairs the socket with the new device that waits under the code. A code works once. */
+  /** Pairs the socket with the new device to which the code was issued. A code works once. */
   async meet(socket: PairingSocket, code: string): Promise<Result<NewDevice>> {
     if (this.#states.has(socket))
       return refuse('LINK_BUSY', 'this socket is already pairing a device');

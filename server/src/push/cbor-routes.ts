@@ -1,5 +1,5 @@
-// Reads and sends the CBOR bodies of /notify. A page of another origin cannot send that content type without a CORS
-// preflight.
+// Reads and sends the CBOR bodies of /notify. Accepting only CBOR prevents cross-site requests, because a page of
+// another origin cannot send that content type without a CORS preflight.
 
 import { decodeCbor, encodeCbor, type Result, type Schema } from '@rockpool/protocol';
 import { NOTIFY_REQUEST_BYTES_MAX } from '@rockpool/protocol/push';

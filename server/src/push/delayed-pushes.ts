@@ -3,11 +3,11 @@
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import { SerialQueue } from '@rockpool/async/serial-queue';
 
-/** This many pushes take about 40 MB. Further pushes are sent without delay. */
+/** At most this many pushes (about 40 MB) are held back. Any more are sent without delay. */
 const DELAYED_MAX = 16_384;
 /** At most this many pushes wait for somebody to join a pool. Further such pushes are dropped. */
 const AWAITING_JOIN_MAX = 8_192;
-/** A node that is stopping waits this long for the push services. */
+/** A node that is stopping waits this long for the push services to accept its remaining pushes. */
 const DRAIN_WAIT_MS = 3_000;
 
 /** A send function never rejects. */

@@ -1,4 +1,4 @@
-// Sends messages to listed push services, within limits, and remembers which subscriptions have ended.
+// Sends messages to the push services on the allowlist, with rate limits, and remembers which subscriptions have ended.
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { sha256Bytes, toHex, utf8 } from '@rockpool/protocol';
@@ -17,8 +17,8 @@ const GONE_KEPT_MAX = 10_000;
 const WARNING_PAUSE_MS = 60_000;
 
 /**
- * `unlisted` means that the endpoint belongs to no listed push service. `limited` means that there were too many pushes
- * for one browser, or too many at once.
+ * `gone` means that the subscription has ended, and `unlisted` that its push service is not on the allowlist. `limited`
+ * means that there were too many pushes for one browser, or too many at once.
  */
 export type Forwarded = 'sent' | 'gone' | 'unlisted' | 'limited' | 'failed';
 
@@ -46,7 +46,7 @@ export class Forwarder {
     return this.#gone.has(hashOf(endpoint));
   }
 
-  /** Retries while the push service is busy, failing (RFC 8030, section 8.4) or silent, or while a local limit is reached. */
+  /** Retries if the push service is busy, fails (RFC 8030, section 8.4) or does not answer, or a local limit is hit. */
   async forward(signer: Signer, message: Message): Promise<Forwarded> {
     const { pause = (ms: number) => sleep(ms, undefined, { ref: false }) } = this.#deps;
     const topic = toHex(message.topic);

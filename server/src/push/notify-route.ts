@@ -135,7 +135,7 @@ async function refusalOf(
   const isProven = async () => {
     const state = await view.connectingUser(request.user);
     const entry = state && findDevice(state, request.device);
-    // An unknown device costs the same work as a wrong signature.
+    // An unknown device is checked against a dummy key, so that it takes as long to refuse as a wrong signature.
     const point = entry?.keys.sign ?? DUMMY_KEY_PAIR.point;
     const isSigned = verify([{ kind: 'p256', point, message, signature: request.sig }]);
     return entry !== undefined && isSigned && isDeviceActive(entry, nowMs());
@@ -156,8 +156,8 @@ async function isMember(commands: CommandContext, pool: Ref, user: Ref): Promise
 }
 
 /**
- * Runs `check`, and on failure catches up and runs it again, because a device or member may just have been added
- * through another node.
+ * Runs `check`. If it fails, waits for this node to catch up with the Raft log and runs it again, because a device or
+ * member may just have been added through another node.
  */
 async function checkWithCatchUp(
   { view }: CommandContext,
@@ -170,8 +170,8 @@ async function checkWithCatchUp(
 }
 
 /**
- * Resolves with false if the push address will never work again. Does not wait for the push service, because the
- * response time would tell senders that they are ignored.
+ * Resolves with false if the push address will never work again. Does not wait for the push service: no push is sent to
+ * a recipient who ignores the sender, and the faster response would reveal that.
  */
 async function start(push: Push, request: NotifyRequest, deps: Deps): Promise<boolean> {
   const { keys, forwarder, delayed, counted } = deps;
@@ -187,8 +187,8 @@ async function start(push: Push, request: NotifyRequest, deps: Deps): Promise<bo
     return false;
   }
   const { endpoint, zone } = address.value;
-  // With one topic per pool, a newer message replaces a message that still waits. The endpoint is hashed in, so that
-  // the push service cannot compare the topics of two browsers.
+  // Each pool has one Web Push topic, so a newer message replaces one that still waits at the push service. The
+  // endpoint is hashed in, so that the push service cannot tell that two browsers share a pool.
   const topic = sha256Bytes(concatBytes(pool[1], utf8(endpoint))).subarray(0, 16);
   // The bytes are copied, because a view into the request would keep the whole request in memory.
   const message = { endpoint, topic, body: push.body.slice() };

@@ -44,7 +44,7 @@ export function createNotifyService(
   app.post(NOTIFY_PATH, WITH_BODY, async (request, reply) => {
     const read = readBody(request, forwardRequestSchema);
     if (!read.ok) return sendError(reply, read.code);
-    // Only one attempt is made: the calling node would not wait for retries, so that node retries itself.
+    // Only one attempt is made, because the calling node's request would time out during retries. That node retries.
     const { outcome, retryAfterMs } = await forwarder.attempt(signer, read.value);
     if (retryAfterMs !== undefined) reply.header('retry-after', Math.ceil(retryAfterMs / 1000));
     return sendCbor(reply.code(STATUS[outcome]), { outcome });

@@ -1,7 +1,8 @@
-// Manages the cluster's secret for Web Push and for mailbox tickets. The first node that needs the secret creates it. A
-// node that cannot decrypt any copy adds its public key to the row, and a node that has the secret encrypts a copy to
-// that key. If no listed node has a copy, as after a restore, a new secret is created. The keys for Web Push then come
-// from the cluster's backup, if that is encrypted, because a browser that is never notified may never subscribe again.
+// Manages the cluster's secret for Web Push and for mailbox tickets. One row of the META group holds a copy of it for
+// each node, encrypted to that node's key. The first node that needs the secret creates it. A node without a copy adds
+// its public key to the row, and a node that has the secret then adds the copy. If no current node has a copy, as after
+// a restore, a new secret is created. An encrypted cluster backup still brings back the old keys for Web Push, because
+// with new keys a closed browser would get no pushes, and so might never subscribe again.
 
 import { createPrivateKey, randomBytes } from 'node:crypto';
 import { SerialQueue } from '@rockpool/async/serial-queue';
@@ -16,7 +17,7 @@ import { bytesOf } from '../node-states.ts';
 import { decrypt, deriveKeyPair, encrypt, type KeyPair, keyPairOf } from './seals.ts';
 
 const INFO = utf8('rockpool/push-secret/v1');
-/** Events start a check at once, so this interval only repeats a check that has failed. */
+/** A change of the row or of the nodes starts a check at once, so this timer only serves to retry a failed check. */
 const CHECK_EVERY_MS = 60_000;
 const COMMIT_TIMEOUT_MS = 3_000;
 
@@ -103,7 +104,7 @@ export class PushSecret {
     return () => clearInterval(timer);
   }
 
-  /** Resolves once this node has added what it can to the row, such as a copy for its renewed key, or has failed to do so. */
+  /** Adds missing copies of the secret to its row, such as one for this node's renewed key. Never rejects. */
   check(): Promise<void> {
     return this.#enqueueCheck(false);
   }
@@ -173,7 +174,7 @@ export class PushSecret {
     if (cluster.clusterVersion < PUSH_CLUSTER_VERSION) return;
     if (!isNeeded && (await cluster.get(META, PUSH_KEY_KEY)) === undefined) return;
     if ((await this.#read()) === undefined) return;
-    // The row is read again after a barrier, because an outdated list of nodes would drop a new node's copy.
+    // The row is read again after a Raft read barrier. With an outdated list of nodes, a new node's copy would be lost.
     const limit = { timeoutMs: COMMIT_TIMEOUT_MS };
     await cluster.barrier(META, limit);
     const next = await this.#read();

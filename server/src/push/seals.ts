@@ -62,9 +62,9 @@ const SCHEDULE = labeledKdf('HPKE\x00\x10\x00\x01\x00\x02');
 const MODE = concatBytes(Uint8Array.of(0), SCHEDULE.extract(NOTHING, 'psk_id_hash', NOTHING));
 
 /**
- * Resolves with undefined if the message was not encrypted to this key with this `info`. Follows RFC 9180, sections 4.1
- * and 5.1, without the library, whose WebCrypto calls take nine times as long: a sender waits while the node decrypts
- * two messages for each member.
+ * Resolves with undefined if the message was not encrypted to this key with this `info`. Implements RFC 9180, sections
+ * 4.1 and 5.1, by hand, because the library's WebCrypto calls take nine times as long. Speed matters: for each /notify
+ * request, the node decrypts two messages per member.
  */
 export async function decrypt(
   pair: KeyPair,

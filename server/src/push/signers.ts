@@ -27,7 +27,7 @@ export type Message = Omit<ForwardRequest, 'v'>;
 export interface Answer {
   /** The HTTP status is 0 if there was no answer. */
   readonly status: number;
-  /** The reason is the beginning of a refusal's text, with every word removed that is as long as an endpoint's token. */
+  /** This is the start of the push service's error text. Long words are removed: they may be an endpoint's token. */
   readonly reason?: string;
   /** The delay comes from the Retry-After header. */
   readonly retryAfterMs?: number;

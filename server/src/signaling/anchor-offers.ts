@@ -1,5 +1,5 @@
-// Tracks the always-on devices that offer to join anybody's pool. These devices are present in ANCHOR_POOL, so that
-// every node knows them, and they receive invites as signals in that pool.
+// Tracks the always-on devices that any user may invite into a pool. They are listed as online in ANCHOR_POOL, a pseudo
+// pool, so that every node learns of them through presence and can send them invites as signals.
 
 import { ANCHOR_POOL, type Bytes, equalRefs, toHex } from '@rockpool/protocol';
 import type { SignalMessage } from '../node-messages/node-messages.ts';
@@ -18,7 +18,7 @@ export interface AnchorPorts {
 export class AnchorOffers {
   readonly #ports: AnchorPorts;
   readonly #exchange: PresenceExchange;
-  /** Maps the id, in hex, of each device that offers itself at this node to the device's newest socket. */
+  /** Maps the id, in hex, of each always-on device that accepts invites at this node to its newest socket. */
   readonly #sockets = new Map<string, HubSocket>();
 
   constructor(ports: AnchorPorts, exchange: PresenceExchange) {
@@ -41,7 +41,7 @@ export class AnchorOffers {
     this.#exchange.changed();
   }
 
-  /** Returns the devices that offer themselves at any node. */
+  /** Returns the always-on devices that accept invites, at all nodes. */
   all(): readonly PresentDevice[] {
     return this.#exchange.presence.devices(ANCHOR_POOL);
   }

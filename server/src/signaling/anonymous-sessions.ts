@@ -1,6 +1,6 @@
 // Passes encrypted signals between a visitor, who has a file link but no account, and the devices of the user who made
-// the link (docs/internals/protocol/file-links.md). A visitor's address begins with the id of the visitor's node, so no
-// other node stores anything about the visitor.
+// the link (docs/internals/protocol/file-links.md). A visitor gets a random address that begins with the id of their
+// node, so other nodes can route answers without storing anything about the visitor.
 
 import { randomBytes } from 'node:crypto';
 import { type Bytes, concatBytes, equalRefs, type Ref, toHex } from '@rockpool/protocol';

@@ -1,5 +1,5 @@
-// Connects the signalling hub, presence and pairing to the cluster's messages between nodes, its changes of nodes, and
-// the events of applied commands.
+// Wires the signalling hub, presence and pairing to the cluster: to messages from other nodes, to nodes that come and
+// go, and to the events of applied Raft commands.
 
 import { randomBytes } from 'node:crypto';
 import type { Cluster, ClusterEvent, PeerState } from '@rockpool/cluster';
@@ -155,8 +155,8 @@ export async function notifyHub(
     case 'memberJoined': {
       await view.catchUp(event.pool);
       const pool = await view.pool(event.pool);
-      // A node that still lags behind does not know the pool's head. Clients then keep asking for the chain until the
-      // node has the pool.
+      // A lagging node may not know the pool yet, so it names the chain's first entry as the head. Clients then keep
+      // asking for the chain until the node has it.
       const head: Head = pool === undefined ? [0, event.pool[1]] : [pool.seq, pool.head];
       hub.userJoinedPool(event.user, event.pool, head);
       return;

@@ -13,8 +13,8 @@ import {
 import type { HubSocket } from './hub-socket.ts';
 
 /**
- * Only lists up to this length are compared between pools. Longer lists are seldom equal, and are encoded once for all
- * sockets.
+ * Pools with the same devices online share one frame, but only for lists up to this length. Longer lists are seldom
+ * equal, and their own frames are cached for all sockets.
  */
 const COMPARED_DEVICES_MAX = 8;
 

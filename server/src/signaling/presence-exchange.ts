@@ -1,5 +1,5 @@
-// Synchronises presence between nodes. A node sends its changes, a lease every second, and its full state when another node connects or
-// has missed a change.
+// Synchronises presence between nodes. A node sends each change, and every second a keep-alive that renews its lease.
+// It sends its full state when another node connects or has missed a change.
 
 import type { Bytes } from '@rockpool/protocol';
 import {

@@ -1,5 +1,5 @@
-// Tracks who is online in which pool. Each node is the authority for its own sockets. Data from another node is kept
-// under that node's incarnation and boot number, and only while the node renews its lease, so that the devices of a
+// Tracks who is online in which pool. Each node is the authority for its own sockets. Another node's data is valid only
+// for that node's current run (incarnation and boot number) and while it renews its lease, so that the devices of a
 // dead or paused node disappear. The class is pure: callers pass in the time.
 
 import { type Bytes, equalBytes, type Ref, toHex } from '@rockpool/protocol';
@@ -105,7 +105,7 @@ export class Presence {
     return { v: 1, type: 'lease', ...this.#source(), seq: this.#seq };
   }
 
-  /** Returns this node's full state as messages. Call applyDeltas first, because a reset includes all deltas. */
+  /** Returns this node's full state as messages. Call applyDeltas first: the state already has the unsent changes. */
   reset(): readonly NodeMessage[] {
     const all = [...this.#local.values()].flatMap((devices) => [...devices.values()]);
     const parts = chunks(all);

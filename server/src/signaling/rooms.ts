@@ -1,6 +1,6 @@
-// [APP-8] Tracks who is in which app room, at this node and at the others, and routes the signals between these peers.
-// A node sends the other nodes all its peers of a room at each change and again with each heartbeat, so a lost message
-// needs no repair.
+// [APP-8] Tracks which peers are in which app room, at this node and at the others, and routes signals between them. At
+// each change and each heartbeat, a node sends the full list of its own peers in a room to the other nodes, so a lost
+// message needs no retry.
 
 import { type Bytes, toHex } from '@rockpool/protocol';
 import {
@@ -16,7 +16,7 @@ import { encodeNodeMessage, type RoomMessage } from '../node-messages/node-messa
 const MISSED_HEARTBEATS_MAX = 3;
 
 export interface Occupant {
-  /** The room's key is in hex, like `id`, and stands for the pool, the origin and the room's name. */
+  /** `room` and `id` are in hex. `room` is derived from the pool, the app's origin and the room's name. */
   readonly room: string;
   readonly id: string;
   readonly card: PeerCard;

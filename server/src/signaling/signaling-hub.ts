@@ -50,7 +50,7 @@ export interface HubPorts {
   readonly monotonicMs?: () => number;
 }
 
-/** All users share this many change counters, which are picked by the user's slot. */
+/** Changes of accounts are counted in this many counters (see `changesOf`). A user's slot selects the counter. */
 const CHANGE_COUNTERS = 1024;
 
 export class SignalingHub {
@@ -64,7 +64,7 @@ export class SignalingHub {
   /** The map's keys are user ids in hex. */
   readonly #byUser = new Map<string, Set<HubSocket>>();
   readonly #changes = new Uint32Array(CHANGE_COUNTERS);
-  /** Watch lists are numbered as they arrive, because the check of a later list may finish sooner. */
+  /** `watch` requests are numbered, so that one with a slow membership check cannot overwrite a later one. */
   #listsReceived = 0;
   readonly #listNumbers = new WeakMap<HubSocket, number>();
 
@@ -84,7 +84,7 @@ export class SignalingHub {
     this.#byUser.set(user, sockets.add(socket));
   }
 
-  /** Returns a counter that stays the same as long as nothing happens for which the hub closes the user's sockets. */
+  /** Returns a counter that rises with each event that may close the user's sockets, such as a suspension. */
   changesOf([slot]: Ref): number {
     return this.#changes[slot % CHANGE_COUNTERS] ?? 0;
   }
@@ -104,8 +104,8 @@ export class SignalingHub {
   }
 
   /**
-   * Replaces the pools that a socket watches. If the socket may not watch one of the pools, nothing changes. Pools that
-   * the user has left are skipped instead, because the client may not know yet that the user has left.
+   * Replaces the pools that a socket watches. The whole request is refused if the user was never a member of one of
+   * them. A pool that the user has left is only skipped, because the client may not know of that yet.
    */
   async watch(socket: HubSocket, refs: readonly Ref[]): Promise<Result<void>> {
     const number = ++this.#listsReceived;
@@ -133,7 +133,7 @@ export class SignalingHub {
     }
   }
 
-  /** Passes an encrypted signal to another device. The sender must watch the pool, because `watch` checks its membership. */
+  /** Passes an encrypted signal to another device. The sender must watch the pool, which proves that it is a member. */
   signal(socket: HubSocket, frame: SignalFrame): Result<void> | Promise<Result<void>> {
     const pool = this.#watchedPool(socket, frame.pool);
     if (pool === undefined)
@@ -284,7 +284,8 @@ export class SignalingHub {
       : refuse('SIGNAL_NOT_MEMBER', 'the receiver is not a device of this pool');
   }
 
-  // Keeps a pool in the table while its members are being read, so that there is one object for each pool and no change is missed.
+  // Keeps a pool in `#pools` while its members are being read, so that all requests share one WatchedPool and no change
+  // of membership is missed.
   #retain(ref: Ref): WatchedPool {
     const key = toHex(ref[1]);
     const pool = this.#pools.get(key) ?? new WatchedPool(ref);

@@ -1,6 +1,6 @@
-// Tracks a pool that sockets of this node watch, and the pool's members as far as this node has applied the Raft log. A
-// change of presence is pushed at once, but further changes only after a gap that grows with the pool. Otherwise each
-// of the many clients that reconnect after a node's restart would cause a push to all others.
+// Tracks a pool that sockets of this node watch, and its members according to this node's applied state. The first
+// change of presence is sent to the sockets at once, and later ones are batched for a time that grows with the pool.
+// Otherwise each of the many clients that reconnect after a node's restart would cause a frame to all others.
 
 import { type Ref, toHex } from '@rockpool/protocol';
 import { type BucketLimit, TokenBucket } from '../limits/token-bucket.ts';

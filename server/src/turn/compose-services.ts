@@ -1,6 +1,6 @@
-// Reads the addresses of the STUN server and the relay of deploy/docker-compose.yml. The variables' names do not start
-// with ROCKPOOL_, because the compose file of version 0.5.0 passes them without the prefix. Other programs use the same
-// names, so the variables are read only inside those containers.
+// Reads the addresses of the STUN server and the relay of deploy/docker-compose.yml. The variables lack the prefix
+// ROCKPOOL_, because the compose file of version 0.5.0 sets them that way. They are read only inside that file's
+// containers, because elsewhere another program may use the same names.
 
 import { isIPv4 } from 'node:net';
 import type { Environment } from '@rockpool/cli';
@@ -17,7 +17,7 @@ const HOST_FORM = 'a host name or an IPv4 address, without a port';
 export interface ComposeServices {
   /** Contains only the settings that differ from the relay's defaults. */
   readonly relay: RelayPorts & { readonly host?: string };
-  /** Corrects the first URL, which the compose file sets to its own STUN server at the default host and port. */
+  /** Applies STUN_HOST and STUN_PORT to the first URL, which the compose file sets to its own STUN server. */
   stunUrls(listed: readonly string[]): readonly string[];
 }
 

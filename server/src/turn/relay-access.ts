@@ -3,12 +3,6 @@
 // HMAC with a secret that the nodes and TURN servers share. Clients never get the secret. The label is random, so that
 // a TURN server cannot recognise users.
 
-/*
- * Creates the credentials with which clients use the operator's TURN servers, by the usual convention
- * (draft-uberti-behave-turn-rest-00): the username is an expiry time and a label, and the password is its HMAC with a
- * secret that node and TURN servers share. Clients never get the secret. The label is random, so that a TURN server
- * cannot recognise users.
- */
 import { createHmac, randomBytes } from 'node:crypto';
 import { FileTooLongError, readShortFile, UndecodableFileError } from '@rockpool/cli';
 import { OperatorFailure } from '../operator-errors.ts';
@@ -58,14 +52,14 @@ export function openRelayAccess(turn: TurnConfig, nowMs: () => number): () => Re
   };
 }
 
-/** Derives the relay's secret. The relay faces the internet, so it is not given the cluster secret, which admits nodes. */
+/** The relay faces the internet, so it gets a derived secret. The cluster secret would let an intruder add a node. */
 export function relaySecretOf(clusterSecret: string): string {
   return createHmac('sha256', clusterSecret).update('rockpool relay').digest('hex');
 }
 
 /**
- * Returns a short digest that tells secrets apart. The digest reveals less about a secret than the credentials that
- * every member gets.
+ * Returns a short digest for checking whether two secrets are equal. It is safe to show, because it reveals less than
+ * the TURN credentials that every member gets.
  */
 export function secretDigest(path: string, isOfCluster = false): string {
   const secret = isOfCluster ? relaySecretOf(readText(path)) : readSecret(path);

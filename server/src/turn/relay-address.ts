@@ -32,8 +32,8 @@ export async function findRelayAddress(
 }
 
 /**
- * Returns lines for turnserver.conf. Two clients of the relay meet at the relay's own address, so that address is
- * allowed explicitly: the rest of the configuration denies private addresses.
+ * Returns lines for turnserver.conf. If both devices use the relay, it forwards to its own address. That address is
+ * allowed explicitly, because the rest of the configuration denies private addresses.
  */
 export function addressLines(address: RelayAddress | undefined): readonly string[] {
   if (address === undefined) return [];
@@ -46,7 +46,7 @@ export function localAddresses(): readonly string[] {
   return Object.values(networkInterfaces()).flatMap((all = []) => all.map((it) => it.address));
 }
 
-/** Connecting a UDP socket only chooses a route, and sends nothing. */
+/** Returns the local address from which this machine would reach `address`. Connecting a UDP socket sends nothing. */
 async function sourceTowards(address: string): Promise<string | undefined> {
   const socket = createSocket('udp4');
   try {

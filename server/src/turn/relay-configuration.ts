@@ -1,5 +1,5 @@
 // Builds the configuration of the relay (coturn) that runs beside the nodes. The relay forwards only to public
-// addresses, and to its own address if that is allowed when the relay is started.
+// addresses. An exception for its own address is added when it is started (see relay-address.ts).
 
 /** The relay's port follows the port of the node's STUN server, 3478. */
 export const RELAY_PORT = 3479;

@@ -1,5 +1,5 @@
-// Asks connected clients to reconnect when a grace period opens, because clients learn of a grace period only from
-// `hello`.
+// After a restore, the cluster has a grace period in which clients resend the chain entries that it has lost. Clients
+// learn of that period only from `hello`, so connected clients are asked to reconnect when it begins.
 
 import type { Cluster } from '@rockpool/cluster';
 import { toHex } from '@rockpool/protocol';
@@ -17,8 +17,7 @@ export function announceGrace(
   return async () => {
     const shards = [...slotsOfGroups(cluster).keys()];
     const graces = await Promise.all(shards.map((group) => graceOf(cluster, group)));
-    // A client offers its chain entries only once per socket, so all shards must be collecting before clients
-    // reconnect.
+    // A client resends its chain entries only once per socket, so all shards must accept them before it reconnects.
     if (!graces.every((grace) => isCollecting(grace, nowMs()))) return;
     const ids = graces.map(({ id }) => toHex(id)).join();
     if (ids !== announced) reconnectClients();

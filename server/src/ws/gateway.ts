@@ -88,7 +88,7 @@ export class Gateway {
 
   accept(socket: SocketPort, origin: string, address: string): Session {
     const { route, log, counters, nowMs } = this.#ports;
-    // The random bytes are copied onto the heap, where they take half the memory.
+    // The Buffer is copied into a plain Uint8Array on the JavaScript heap, which takes half the memory.
     const nonce = new Uint8Array(randomBytes(32));
     const from = { origin, address, nonce, openedAtMs: nowMs() };
     const session = new Session(socket, from, route, log, counters);
@@ -159,8 +159,8 @@ export class Gateway {
   }
 
   /**
-   * Asks clients to reconnect, so that they read the cluster's time and keys again, and repeat the requests that a
-   * lower cluster version refused.
+   * Asks clients to reconnect to this node. They then read the cluster's time and keys again, and retry the requests
+   * that were refused because the cluster version was too low.
    */
   greetAnew(ownName: string): void {
     for (const session of this.#sessions) session.send({ type: 'drain', to: [ownName] });

@@ -35,7 +35,7 @@ import type { Outcome, Route, Session } from './session.ts';
 type Request = Exclude<ClientFrame, { type: 'signal' | 'ping' }>;
 type Cost = readonly [limit: RateLimitName, key: string, points?: number];
 
-/** The signatures of this many `auth` frames are verified without yielding, while other clients wait. */
+/** At most this many `auth` frames are handled at once, because verifying their signatures blocks all other clients. */
 export const AUTHS_AT_ONCE_MAX = 8;
 /** Signals are charged to the rate limit in batches, because charging each signal would take a tenth of its handling time. */
 const SIGNALS_COUNTED_AT_ONCE = 10;
@@ -93,7 +93,7 @@ function costsOf(session: Session, frame: Request): readonly Cost[] {
     case 'prove':
       return [['ceremonies', address], inviteCost(frame.key)];
     case 'offer':
-      // An offer needs no authentication: chain entries are signed, so any client may submit them.
+      // An `offer` resends chain entries that a restore has lost. They are signed, so it needs no authentication.
       return [[session.state.device === undefined ? 'ceremonies' : 'statements', device]];
     case 'statement':
     case 'meet':

@@ -68,17 +68,17 @@ type WithoutRe<F> = F extends { readonly re: number } ? Omit<F, 're'> : never;
 export type Answer = WithoutRe<ServerFrame>;
 export type RefusedAnswer = Refusal & { readonly retryAfterMs?: number };
 export type Outcome = Answer | RefusedAnswer;
-/** A route returns no promise if it need not wait, because such a request is cheaper and never counts as pending. */
+/** A route answers synchronously if it can. That is cheaper, and does not count towards REQUESTS_PENDING_MAX. */
 export type Route = (session: Session, frame: ClientFrame) => Outcome | Promise<Outcome>;
 
 /**
- * Limits the frames of any kind on one socket. The rate limits count only accepted requests, but reading and refusing
- * frames has a cost too. Signing in and reading a long chain takes some dozens of frames.
+ * Limits the frames of any kind on a socket that is not authenticated. The per-request rate limits miss invalid frames,
+ * which also cost time to read and refuse. Signing in and reading a long chain takes a few dozen frames.
  */
 export const ANONYMOUS_FRAME_LIMIT: BucketLimit = { burst: 240, perSecond: 4 };
 /**
- * This limit is higher than the rate limits by device, so that a client reaches those first: they answer with an error,
- * while this limit closes the socket.
+ * Limits the frames on an authenticated socket, and closes the socket beyond that. The limit is above the per-device
+ * rate limits, so that a client first reaches those, which only answer with an error.
  */
 const DEVICE_FRAME_LIMIT: BucketLimit = { burst: 6000, perSecond: 100 };
 
@@ -93,7 +93,7 @@ export class Session implements HubSocket {
   alive = true;
   /** This is the last day, counted from 1970, on which the account was recorded as in use. */
   usedDay: number | undefined;
-  /** The rate limit has already been charged for this many further signals. */
+  /** Signals are charged to the rate limit in batches. This many of the current batch are left. */
   remainingSignals = 0;
   readonly #anonymousFrames = new TokenBucket(ANONYMOUS_FRAME_LIMIT);
   readonly #deviceFrames = new TokenBucket(DEVICE_FRAME_LIMIT);

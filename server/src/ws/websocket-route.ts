@@ -16,12 +16,12 @@ import type { Session, SessionLog, SocketPort } from './session.ts';
  */
 const PAYLOAD_BYTES_MAX = 2 * FRAME_BYTES_MAX;
 /**
- * A proxy that does not know the nodes' names, such as an Ingress, sends the second path to any node. That node accepts
- * the socket, because the client relies on the name in `hello`, and a refusal would only make the client wait.
+ * A proxy that does not know the nodes' names, such as an Ingress, sends /n/NAME/ws to any node. That node accepts the
+ * socket even if it has another name: the client learns the real name from `hello`, and a refusal would only delay it.
  */
 const PATHS = ['/ws', '/n/:name/ws'];
 
-/** Accepts the sockets of apps, which never become sessions. */
+/** Accepts the sockets of third-party apps (`rockpool/room`). Unlike devices' sockets, they get no `Session`. */
 export interface Apps {
   mayAccept(address: string): boolean;
   accept(
@@ -83,7 +83,8 @@ export async function websocketRoute(
   };
   const refuse = (reply: FastifyReply, code: ErrorCode) => {
     refused(code);
-    // Node closes the socket of a refused upgrade. Without this header a reverse proxy would use the socket again, and answer 502.
+    // Node closes the socket of a refused upgrade. Without this header a reverse proxy would try to reuse the closed
+    // socket, and answer its next client with 502.
     void reply.header('connection', 'close');
     void sendError(reply, code);
   };

@@ -1,5 +1,5 @@
-// Makes the additional checks of `rockpool config` on an all-in-one machine, because operators run that command before
-// a restart.
+// Extends `rockpool config` on an all-in-one machine with checks of files and addresses. Operators run that command
+// before a restart, to learn whether the start would fail.
 
 import { once } from 'node:events';
 import { accessSync, constants } from 'node:fs';

@@ -1,5 +1,5 @@
-// Makes the checks of an all-in-one machine before its node starts: which cluster the data belongs to, and which of the
-// listed machines this is.
+// Runs before the node of an all-in-one machine starts: checks or creates its cluster's data, and finds this machine's
+// own entry in ROCKPOOL_CLUSTER_NODES.
 
 import { mkdirSync } from 'node:fs';
 import { initCluster, isInitialised, parseAddress } from '@rockpool/cluster';
@@ -17,9 +17,9 @@ import { readLauncherFile } from '../launcher-file.ts';
 import type { MachineSettings } from './machine-settings.ts';
 
 /**
- * Creates the cluster of a single machine, unless there are signs of a lost cluster. A machine in a group of machines
- * never creates a cluster: its empty node joins the others, or waits for `rockpool form`. Resolves to a message if the
- * machine must not start.
+ * Creates a cluster on a standalone machine, unless there are signs of a lost cluster. With ROCKPOOL_CLUSTER_NODES set,
+ * no cluster is created: the empty node joins the other machines, or waits for `rockpool form`. Resolves to an error
+ * message if the machine must not start.
  */
 export async function prepareData(
   { dataDir, nodeEnv }: MachineSettings,

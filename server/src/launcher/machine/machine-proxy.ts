@@ -17,7 +17,7 @@ import type { MachineSettings } from './machine-settings.ts';
 
 /** Under /n/THIS_MACHINE/ a reverse proxy serves only its own node and mailbox, and forwards nothing to other machines. */
 export const THIS_MACHINE = 'this-machine';
-/** A single machine probes rarely, because it has nowhere else to send clients while its node is not ready. */
+/** How often the proxy checks that its node is ready. A single machine checks rarely, because it cannot fail over. */
 const PROBE_EVERY_MS = { single: 30_000, several: 1_000 };
 
 export interface MachineProxy {

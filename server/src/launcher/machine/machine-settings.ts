@@ -83,13 +83,13 @@ export interface MachineSettings {
     | { readonly host: string; readonly port: number; readonly address: string | undefined }
     | undefined;
   readonly hasMailbox: boolean;
-  /** The list omits problems in the node's own configuration. */
+  /** Mistakes in the machine's settings. Mistakes in `nodeEnv` are reported later, by `loadConfig`. */
   readonly problems: readonly string[];
 }
 
 type Read = (name: string) => string | undefined;
 
-/** Also returns true for an invalid value, so that the value is then reported. */
+/** An invalid ROCKPOOL_ALL_IN_ONE counts as yes, so that `readMachineSettings` runs and reports it. */
 export function isAllInOne(env: Environment): boolean {
   return parseYesNo(normalise(env['ROCKPOOL_ALL_IN_ONE'] ?? '') || 'no') !== false;
 }
@@ -164,7 +164,7 @@ export function readMachineSettings(env: Environment): MachineSettings {
   };
 }
 
-/** For an invalid host name the result is a placeholder origin, because the node's configuration reports the mistake. */
+/** Returns the public origin. An invalid host name yields a placeholder, and `loadConfig` reports the mistake later. */
 function originOf(read: Read): URL {
   const host = read('ROCKPOOL_HOST')?.toLowerCase() ?? '';
   const isTrial =

@@ -106,7 +106,7 @@ async function startServices(
       config.peer.address === '0.0.0.0' && { ROCKPOOL_PEER_ADDRESS: '::' }),
   };
   closers.push(supervise({ name: 'node', settings: env }, say));
-  // The mailbox starts last and so stops first, which lets it tell the node that it will be back.
+  // The mailbox starts last and so stops first, while the node can still receive its notice that it will be back.
   if (mailboxPort !== undefined) {
     const args = ['mailbox', `--port=${mailboxPort}`, ...mailboxOptions(settings, config, own)];
     closers.push(supervise({ name: 'mailbox', args, settings: env }, say));

@@ -1,5 +1,5 @@
-// [BKP-1] Manages the backups of all pools: answers their requests, builds their index from the stored objects, and
-// sweeps them.
+// [BKP-1] Manages the backups of all pools: answers devices' requests, builds the index from the stored objects, and
+// regularly sweeps out the objects that are due to be erased.
 
 import { randomInt } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -32,19 +32,19 @@ const INDEX_WAIT_MS = 2_000;
 
 interface Options extends BackupSettings, Pick<StoreOptions, 'log' | 'nowMs'> {
   readonly freeMin: FreeMin;
-  /** This directory stores the progress of the scrub and the names of damaged objects. */
+  /** This directory stores the progress of the weekly integrity check, and the names of damaged objects. */
   readonly dataDir: string;
   readonly hasStandbys?: boolean;
   readonly mirror?: Mirror | undefined;
-  /** Makes the other mailboxes supply the objects that this mailbox does not list. */
+  /** Starts a comparison with the other mailboxes, which then send the objects that are missing or damaged here. */
   compareAgain?(): void;
-  /** Resolves with whether any mailbox has recorded the erasure of the named object. */
+  /** Resolves with whether the object has a tombstone, which means that some mailbox has erased it on purpose. */
   isErased?(name: string): Promise<boolean>;
 }
 
 export class Backups {
   readonly usage: Usage;
-  /** The journal exists only if standbys copy the objects. Standbys share a bucket, so a bucket needs no journal. */
+  /** The journal reports changes to the standbys. There is none without standbys, or for a bucket, which they share. */
   readonly journal: Journal | undefined;
   readonly scrub: Scrub;
   keepsVersions = false;
@@ -104,7 +104,7 @@ export class Backups {
 
   /**
    * Counts the objects that were found damaged or missing in the last 7 days and are not yet repaired, uploaded again
-   * or deleted. A takeover would not repair these objects, since standbys already supply what they have.
+   * or deleted. Failing over to a standby would not help, because standbys already send the objects that they have.
    */
   get damaged(): number {
     return this.#checked.reported().length;
@@ -116,8 +116,8 @@ export class Backups {
   }
 
   /**
-   * Returns whether writes to the store's directory fail. Returns false for a bucket, because a bucket fails for all
-   * mailboxes alike.
+   * Returns whether writes to the store's directory fail. Returns false for a bucket: all mailboxes share it, so
+   * failing over to a standby would not help.
    */
   get cannotWrite(): boolean {
     return this.#store instanceof DirectoryObjects && this.#checked.cannotWrite;
@@ -141,7 +141,7 @@ export class Backups {
       : Math.min(100, Math.floor((100 * bytes) / Math.min(quotaBytes, bytes + freeBytes)));
   }
 
-  /** [BKP-18] Returns the ids, in hex, of the pools whose backups are at the given stage. On a standby the list is empty. */
+  /** [BKP-18] Returns the ids, in hex, of the pools whose backups have the given `ending`. A standby returns none. */
   pools(ending: NonNullable<PoolBackup['ending']>): readonly string[] {
     return [...this.#pools].flatMap(([pool, backup]) => (backup.ending === ending ? pool : []));
   }
@@ -213,7 +213,7 @@ export class Backups {
     });
   }
 
-  /** Runs a write that bypasses the index. The caller must call `reload` after the last such write. */
+  /** Runs a write from a standby. It bypasses the index, so the caller must call `reload` after the last one. */
   adopt(pool: string, write: () => Promise<void>): Promise<void> {
     if (!this.#isLoaded) throw new Refusal('noStore');
     return this.#queues.run(pool, () => this.#watch('write', write()));
@@ -263,8 +263,8 @@ export class Backups {
 
   async #sweep(): Promise<void> {
     this.#freeBytes = await this.#deps.objects.freeBytes();
-    // A successful probe of the directory clears the write failure, because the next upload, which would clear it too,
-    // may never come.
+    // The write failure is cleared as soon as the directory accepts a test write. Otherwise it would be reported until
+    // the next upload, which may never come.
     if (this.#store instanceof DirectoryObjects && !this.cannotWrite && !this.lacksSpace)
       this.#failing.delete('write');
     if (!this.#isLoaded) {
@@ -286,15 +286,15 @@ export class Backups {
     this.keepsVersions = (await this.#store.keepsVersions?.()) ?? false;
   }
 
-  /** [BKP-20] Repairs damaged and lost objects from the operator's copy, and brings the index up to date. */
+  /** [BKP-20] Repairs damaged and lost objects from the operator's backup folder, and brings the index up to date. */
   async #mend(): Promise<void> {
     await this.#sweeps.settled();
     for (const [pool, names] of Map.groupBy(this.#checked.unlisted(ROOT), poolOf))
       await this.#queues.run(pool, async () => {
         try {
           for (const name of names) {
-            // The erasure is applied here, because a comparison between mailboxes misses objects that a standby does
-            // not list.
+            // A damaged object with a tombstone is deleted here. The comparison between mailboxes would miss it,
+            // because a standby leaves damaged objects out of its listing.
             if (await this.#options.isErased?.(name)) await this.#checked.remove(name);
             const data = await this.#checked.mend(name);
             if (data) this.journal?.listener?.changed(name, data);
@@ -320,8 +320,8 @@ export class Backups {
   }
 
   /**
-   * [BKP-20] Handles an object that only the operator's copy has. Unless an erasure was recorded, the store has lost
-   * the object.
+   * [BKP-20] Handles an object that is in the operator's backup folder but not in the store. Unless it was erased on
+   * purpose, it is marked as lost, which starts its repair.
    */
   async #restoreFromCopy(name: string): Promise<'erased' | undefined> {
     if (await this.#options.isErased?.(name)) return 'erased';
@@ -375,8 +375,8 @@ export class Backups {
   }
 
   /**
-   * Reads an item's data. If the object is missing, others may be missing too, so the pool's objects are listed again:
-   * devices upload again only what is not listed.
+   * Reads an item's data. If its object is missing, others may be too, so the pool's index is rebuilt from the store.
+   * Devices upload a lost item again only once the index stops listing it.
    */
   async #dataOf(pool: string, item: Item): Promise<readonly Uint8Array[]> {
     const backup = this.#of(pool);

@@ -57,7 +57,7 @@ export function bucketObjects(
     const { Versions = [], DeleteMarkers = [] } = await ask((how) =>
       client.send(new ListObjectVersionsCommand({ Bucket, Prefix: Key }), how),
     );
-    // The delete markers are erased last, because a version without one would make the object visible again.
+    // The delete markers are removed last. Otherwise an old version would make the object visible again.
     for (const { VersionId } of [...Versions, ...DeleteMarkers].filter((it) => it.Key === Key))
       await ask((how) => client.send(new DeleteObjectCommand({ Bucket, Key, VersionId }), how));
   };

@@ -1,12 +1,12 @@
-// [BKP-20] Wraps a store and checks each object that is read. A damaged or lost object is left out of listings, so that
-// other mailboxes and devices supply it. A damaged object stays in the store until it is overwritten or erased, because
-// the read itself may have been faulty.
+// [BKP-20] Wraps the store of pool backups and checks each object that is read. A damaged or lost object is left out of
+// listings, so that other mailboxes and devices upload it again. A damaged object stays in the store until it is
+// overwritten or erased, because the read itself may have been faulty.
 
 import { shortageOf } from '@rockpool/storage';
 import { isIntact } from './notes.ts';
 import { isUnreadable, type Objects } from './objects.ts';
 
-/** An object that no copy or device has supplied within this time will not come back, so it is no longer reported. */
+/** A damaged object is reported to the operator only for this long. If nobody has replaced it by then, nobody will. */
 const REPORTED_MS = 7 * 24 * 3600_000;
 
 export interface Damage {
@@ -18,7 +18,7 @@ interface Deps {
   /** The map's keys are object names. */
   readonly damage: Map<string, Damage>;
   nowMs(): number;
-  /** Resolves with the object from the operator's copy, if the copy has it intact. */
+  /** Resolves with the object from the copy in the operator's backup folder, if it is intact there. */
   spare(name: string): Promise<Uint8Array | undefined>;
   onDamage(): void;
 }
@@ -36,15 +36,15 @@ export class CheckedObjects implements Objects {
 
   readonly freeBytes = () => this.#objects.freeBytes();
 
-  /** Returns the names of the damaged and lost objects that a copy or a device may still supply. */
+  /** Returns the names of the damaged and lost objects that a copy of the store or a device may still replace. */
   reported(): string[] {
     const nowMs = this.#deps.nowMs();
     return [...this.#deps.damage].flatMap(([name, it]) => (it.reportedUntilMs > nowMs ? name : []));
   }
 
   /**
-   * Returns the names of all damaged and lost objects below `prefix`. The index needs these objects, so that their
-   * erasure reaches the copies.
+   * Returns the names of all damaged and lost objects below `prefix`. They stay in the index, so that deleting one also
+   * deletes it on the standbys and in the operator's backup folder.
    */
   unlisted(prefix: string): string[] {
     return [...this.#deps.damage.keys().filter((name) => name.startsWith(prefix))];
@@ -54,7 +54,7 @@ export class CheckedObjects implements Objects {
     return this.#deps.damage.has(name);
   }
 
-  /** Records that the store lists the object. An operator may have restored a missing object. */
+  /** Clears the object's "missing" mark. The store lists the object again, for example after a manual restore. */
   trackPresence(name: string): void {
     if (this.#deps.damage.get(name)?.isMissing) this.#deps.damage.delete(name);
   }
@@ -94,8 +94,8 @@ export class CheckedObjects implements Objects {
   }
 
   /**
-   * Makes an object listed again if it is readable after all, or if the operator's copy has it. Resolves with the
-   * object's bytes if the repair succeeded.
+   * Repairs a damaged or lost object by reading it again, or else by copying it from the operator's backup folder.
+   * Resolves with the object's bytes if the repair succeeded.
    */
   async mend(name: string): Promise<Uint8Array | undefined> {
     const own = this.#deps.damage.get(name)?.isMissing ? undefined : await this.#read(name);

@@ -1,6 +1,6 @@
-// [BKP-18] Switches off the backups of pools and accounts that have ended. No device can do so: the last member gets no
-// ticket after leaving, and still needs the backup before leaving. Restoring the cluster can bring a pool or account
-// back, so the nodes are also asked about ended ones again.
+// [BKP-18] Asks the nodes which pools and accounts have ended (are deserted or deleted), and switches their backups
+// off. No device can do that: the last member needs the backup until leaving, and gets no access ticket afterwards.
+// Ended ones are asked about again, because restoring the cluster can bring a pool or account back.
 
 import { type Bytes, decodeKnownFields, encodeCbor } from '@rockpool/protocol';
 import { readShortBody } from '../../http/short-body.ts';
@@ -16,7 +16,7 @@ import { hex } from '../requests.ts';
 import type { Backups } from './backups.ts';
 
 const ROUND_EVERY_MS = 24 * 3_600_000;
-/** At one request per interval, a round over the maximum number of pools in a mailbox fits into a day. */
+/** At one request per interval, asking about all pools takes less than a day even with the maximum number of pools. */
 const ASK_EVERY_MS = 60_000;
 const ASK_TIMEOUT_MS = 10_000;
 /** The retry is quick, because people are waiting for their backups after a restore. */

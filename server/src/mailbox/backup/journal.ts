@@ -1,4 +1,4 @@
-// [STBY-5] Wraps a directory of objects and reports its changes, so that standbys can follow them.
+// [STBY-5] Wraps the directory of pool backups and reports each write and deletion, for replication to the standbys.
 
 import type { CheckedObjects } from './checked-objects.ts';
 import type { DirectoryObjects, Objects } from './objects.ts';

@@ -22,9 +22,9 @@ export interface Stream extends StreamName {
 
 type Listing = Omit<BackupAnswer<'look'>, 'v' | 'switch' | 'limit'>;
 /**
- * A cursor says that the device knows all changes up to `after`, and knows no stream that was erased by `goneAfter`.
- * `goneAfter` is later than `after` while the device pages through a full listing. `check` is a checksum that shows
- * whether the device's listing can be continued.
+ * A cursor says how far a device has listed the backup. The device knows all changes up to the time `after`. It needs
+ * to hear only of streams that were erased after `goneAfter`, which is later than `after` while the device pages
+ * through a full listing. `check` is a checksum that shows whether the listing can be continued after a restart.
  */
 type Cursor = readonly [incarnation: number, after: number, goneAfter: number, check: number];
 
@@ -38,7 +38,7 @@ export class Listings {
   readonly #streams: ReadonlyMap<string, Stream>;
   /** The changes are in ascending order of time. Only the newest change of each stream is valid. */
   #changes: (readonly [at: number, Stream])[] = [];
-  /** The clock is never behind the `order` of any object, so that a cursor keeps its meaning after a restart. */
+  /** This logical clock is never behind any object's `order` (its storage time), so that cursors survive a restart. */
   #clock = 0;
   /** This is the time of the newest change that was dropped from `#changes` for an erased stream. */
   #forgottenAt = 0;
@@ -59,7 +59,7 @@ export class Listings {
     for (const [order, stream] of changes.sort(([a], [b]) => a - b)) this.onChanged(stream, order);
   }
 
-  /** `order` belongs to the object that changed the stream, if an object caused the change. */
+  /** If a stored object caused the change, `order` is that object's storage time. */
   onChanged(stream: Stream, order = 0): void {
     this.#clock = Math.max(this.#clock + 1, order);
     stream.changedAt = this.#clock;
@@ -75,8 +75,8 @@ export class Listings {
   }
 
   /**
-   * Drops outdated changes and the oldest erased streams. Naming more erased streams than there are live streams would
-   * cost a device more than a full listing.
+   * Removes superseded changes and the oldest erased streams from `#changes`. Once erased streams outnumber live ones,
+   * a full listing is cheaper for a device than a list of the changes.
    */
   shorten(): void {
     const keptMax = this.#streams.size + ERASED_KEPT_MIN;

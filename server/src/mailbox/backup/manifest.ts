@@ -1,6 +1,6 @@
-// The manifest lists the objects that the operator's copy should have, so that `verify` notices a missing object. The
-// manifest never causes an erasure. Each line adds (+) or removes (-) the hash of a name. All mailboxes that share a
-// folder append to the same manifest.
+// The manifest lists the objects of pool backups that the operator's backup folder should contain, so that `verify`
+// notices a missing one. Nothing is ever deleted because of the manifest. Each line adds (+) or removes (-) the hash of
+// an object's name. All mailboxes that share a folder append to the same manifest.
 
 import { hash } from 'node:crypto';
 import { existsSync } from 'node:fs';

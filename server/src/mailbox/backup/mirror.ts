@@ -1,6 +1,6 @@
-// Keeps a copy of a directory store in the operator's backup folder. The mirror erases only objects whose erasure it
-// has seen, never objects that are merely absent, because a lost store would otherwise empty the copy. Requests never
-// wait for the mirror.
+// Mirrors the directory of pool backups (the store) into the operator's backup folder (the copy), in the background.
+// An object is deleted from the copy only if the store was seen to delete it, never because the store merely lacks it.
+// Otherwise losing the store would empty the copy too.
 
 import { appendFileSync, existsSync } from 'node:fs';
 import { access, open, rename, rm, stat, writeFile } from 'node:fs/promises';
@@ -19,7 +19,7 @@ import { DirectoryObjects, isUnreadable, type Objects } from './objects.ts';
 const DELAY_MS = 5_000;
 const RETRY_AFTER_MS = 60_000;
 const COMPARE_EVERY_MS = 24 * 3600 * 1000;
-/** Objects beyond this number are not queued. A full comparison finds them instead. */
+/** At most this many objects are queued for copying. A full comparison of store and copy finds the rest. */
 const WAITING_COPIES_MAX = 10_000;
 
 type Options = Pick<MailboxSettings, 'dataDir' | 'freeMin' | 'peer'> & {
@@ -61,9 +61,9 @@ export class Mirror {
   readonly #toCopy = new Set<string>();
   /** These objects are being written to the store. A comparison may list them before their writes have finished. */
   readonly #storing = new Set<string>();
-  /** This file lists the erasures that the copy may not have applied yet, so that they survive a restart. */
+  /** This file names the deleted objects that may still be in the copy, so that a restart does not forget them. */
   readonly #erasuresFile: string;
-  /** These erasures could not be appended to `#erasuresFile`, for example because the disk was full. */
+  /** The names of these deleted objects could not be appended to `#erasuresFile`, for example on a full disk. */
   readonly #unwritten = new Set<string>();
   /** The store is still erasing these objects. */
   readonly #erasing = new Set<string>();
@@ -78,7 +78,7 @@ export class Mirror {
 
   /**
    * Returns undefined if there is nothing to copy. A bucket is never mirrored: it may be larger than any local disk,
-   * and standbys do not see its erasures.
+   * and standbys do not see which of its objects are deleted.
    */
   static of(options: Options & Pick<MailboxSettings, 'backup' | 'backupDir'>): Mirror | undefined {
     const [place, folder] = [options.backup?.place, options.backupDir];
@@ -187,7 +187,7 @@ export class Mirror {
     await access(this.#folder);
     if (!this.#manifest.exists) this.#compareAtMs = 0;
     try {
-      // New objects are copied before erasures are applied, because they may replace the erased objects.
+      // New objects are copied before old ones are deleted, because they may be the replacements of the old ones.
       for (const name of [...this.#toCopy]) {
         await this.#copyOne(name);
         this.#toCopy.delete(name);
@@ -248,8 +248,8 @@ export class Mirror {
   }
 
   /**
-   * Applies the recorded erasures to the copy. The file of erasures may be larger than the memory, so it is read line
-   * by line. It is renamed first, so that further erasures go into a new file.
+   * Deletes the objects that `#erasuresFile` names from the copy. The file may not fit into memory, so it is read line
+   * by line. It is renamed first, so that later deletions are written to a new file.
    */
   async #erase(): Promise<void> {
     const taken = `${this.#erasuresFile}.taken`;
@@ -272,8 +272,8 @@ export class Mirror {
 
   async #eraseOne(name: string): Promise<void> {
     if (!parseName(name) || (!this.#erasing.has(name) && this.#isStored(name))) return;
-    // Erasing must work on a full disk, so a failure here only schedules a comparison, which rewrites the manifest or
-    // reports why it cannot.
+    // Deleting must work on a full disk, where the manifest cannot grow. So a failure only schedules a full comparison,
+    // which rewrites the manifest or reports why it cannot.
     await this.#manifest.note('-', name).catch(() => this.compareSoon());
     await this.#copy.remove(name);
   }

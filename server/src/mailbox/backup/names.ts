@@ -1,8 +1,8 @@
-// [BKP-2] Builds and parses the names of objects. A name contains all that the index needs, in characters that every
-// file system tells apart.
+// [BKP-2] Builds and parses the names of the objects in pool backups. A name contains all that the index needs, and
+// uses only characters that every file system tells apart.
 //
 //   v1/POOL/KIND/ACCOUNT[-READER]/STREAM/FROM-TO-BYTES-WRITTEN-ORDER-CRC   an item
-//   v1/POOL/state/ORDER-CRC                                                the switch and the limit
+//   v1/POOL/state/ORDER-CRC                                                the on/off switch and the time limit
 //   v1/POOL/deleted/ORDER-CRC                                              items that one request has deleted
 
 import type { BackupItem } from '@rockpool/protocol/mailbox';

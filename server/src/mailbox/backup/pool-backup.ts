@@ -48,8 +48,8 @@ const ERASED_AT_ONCE_MAX = 128;
 /** A bucket may still store an object some time after the upload request has failed. */
 const UNCONFIRMED_KEPT_MS = 120_000;
 /**
- * [BKP-18] An ended backup reports this switch. Its `setting` is not a valid record, so a device that ever sees it
- * cannot mistake it for an owner's decision.
+ * [BKP-18] The backup of an ended pool reports this value as its on/off switch. The `setting` is not a valid record,
+ * so a device cannot mistake it for an owner's decision.
  */
 const ENDED = { v: 1, on: 0, setting: Uint8Array.of(0) } as const;
 
@@ -61,7 +61,7 @@ export class PoolBackup {
   readonly #states = new Map<number, string>();
   readonly #deletions = new Map<number, string>();
   #stateOrder: number | undefined;
-  /** Is true once the nodes have confirmed, after the undo period, that the pool has ended. */
+  /** Is true once the nodes have confirmed again, after the 7 days allowed for an undo, that the pool has ended. */
   #isEndConfirmed = false;
   #state: State = {};
   #order = 0;
@@ -140,8 +140,8 @@ export class PoolBackup {
   }
 
   /**
-   * [BKP-18] `due` means that the backup is erased as soon as the nodes confirm that the pool has ended. Returns
-   * undefined if there is nothing to ask the nodes.
+   * [BKP-18] Returns `open` while the pool is in use, and `ended` once the nodes have reported its end. `due` means
+   * that the backup is erased as soon as they confirm the end. Returns undefined if there is nothing to ask the nodes.
    */
   get ending(): 'open' | 'ended' | 'due' | undefined {
     if (this.#state.ended !== 1) return this.#state.switch?.on === 0 ? undefined : 'open';
@@ -174,8 +174,8 @@ export class PoolBackup {
   }
 
   /**
-   * Returns the listed items that overlap a slice, in ascending order. A deletion passes `withFaulty`, because a copy
-   * may still have the faulty items.
+   * Returns the listed items that overlap a slice, in ascending order. `withFaulty` adds damaged and unconfirmed items.
+   * A deletion needs those, because a standby or the operator's backup folder may still have them.
    */
   find(
     viewer: string,
@@ -277,11 +277,12 @@ export class PoolBackup {
       this.#deletions.set(deletion, await this.#putMetadataObject('deleted', deletion, orders));
       this.#setDeletion(some, deletion);
     }
-    // The `values` items are marked as deleted long ago, so that the next sweep erases them if erasing fails here.
+    // `values` items get the deletion time 0, so that the next sweep erases them at once if erasing fails here.
     this.#setDeletion(values, 0);
     await this.#erase(values);
     if (!kept.some(({ stream }) => stream.kind === 'person')) return;
-    // The oldest deleted items are kept, so that a thief can neither push them out nor use up the allowance for a week.
+    // Only the oldest deleted `person` items are kept for an undo. So a stolen device that uploads and deletes many
+    // items can neither push the earlier ones out nor block the account's allowance for a week.
     const deleted = [...this.#items().filter((it) => it.stream.kind === 'person' && it.deletion)];
     await this.#erase(deleted.sort((a, b) => a.order - b.order).slice(DELETED_PERSON_ITEMS_MAX));
   }
@@ -410,7 +411,8 @@ export class PoolBackup {
     stream.items.add(item);
     this.#count(item, 1);
     this.#relist(item);
-    // The uploader assumes that the item is listed until the answer to a `look` request names the item's stream.
+    // The stream is reported as changed although the item is unlisted. Otherwise the uploader would go on assuming that
+    // the item is listed.
     if (!item.isListed) this.#listings.onChanged(stream, item.order);
   }
 
@@ -440,8 +442,8 @@ export class PoolBackup {
   }
 
   /**
-   * Resolves with undefined for a damaged object, which therefore deletes and hides nothing. An owner's device sends
-   * the switch and the limit again.
+   * Reads a `state` or `deleted` object. A damaged one resolves with undefined, and so deletes and hides nothing. An
+   * owner's device then sends the on/off switch and the time limit again.
    */
   async #decode<T>(name: string, schema: Schema<T>): Promise<T | undefined> {
     const data = await this.#deps.objects.get(name);

@@ -15,12 +15,15 @@ const FILE = 'scrub.json';
 const ROUND_EVERY_MS = 7 * 24 * 3600_000;
 /** At 4 MB a second, reading the default quota takes under two hours. */
 const BYTES_PER_MS = 4_000;
-/** A small object costs the disk as much as one of this size. */
+/** For pacing, each object counts as at least this size, because even a small read costs a disk seek. */
 const SEEK_BYTES = 64_000;
 const TICK_MS = 2_000;
 const PROBE_EVERY_MS = 60_000;
 const MEND_EVERY_MS = 3600_000;
-/** A repair waits this long to collect more damage, because damage seldom comes alone and each comparison lists all objects. */
+/**
+ * A repair waits this long for further damaged objects to be found. They often come in groups, and each repair may
+ * start a comparison with the other mailboxes, which lists all objects.
+ */
 const GATHER_MS = 200;
 
 interface Saved {
@@ -160,7 +163,7 @@ export class Scrub {
     Object.assign(this.#saved, { after: '', nextRoundMs: nowMs() + ROUND_EVERY_MS });
     log.info({ damaged: checked.reported().length }, 'all objects of backups are checked');
     if (checked.unlisted(ROOT).length > 0) this.mendSoon();
-    // A standby has no index, so only a comparison shows which objects the standby has lost.
+    // A standby has no index, so only a comparison with the active mailbox shows which objects it has lost.
     if (all.size > 0) compareAgain?.();
   }
 

@@ -11,7 +11,7 @@ export const SHARES = { file: 0.9, records: 0.98, key: 1, person: 1, values: 1 }
 /** [BKP-19] Shared folders may fill only this share of a quota, which leaves the rest for the files of conversations. */
 const FOLDERS_SHARE = 0.7;
 const PERSONAL_ITEMS_MAX = 4096;
-/** This many deleted `person` items fit into the allowance, whatever their size. */
+/** This many deleted `person` items fit into an account's 16 MiB for personal items, whatever their size. */
 export const DELETED_PERSON_ITEMS_MAX = 48;
 const PAGE_BYTES = 4096;
 /** These limits bound what a device must list and keep in memory. `streams` counts the streams of keys and records. */
@@ -21,8 +21,8 @@ export const POOL_LIMITS = {
   streams: 100_000,
 } as const;
 /**
- * Every item needs memory in the index, so a small item is charged at least this share of the total quota. That minimum
- * is at most SMALL_BYTES_MAX.
+ * Every item needs memory in the index, so even a tiny item is charged this share of the total quota, or
+ * SMALL_BYTES_MAX if that is less.
  */
 const SMALL_SHARE = 1e-6;
 const SMALL_BYTES_MAX = 32_768;

@@ -130,8 +130,8 @@ export class Catalog {
   }
 
   /**
-   * [STBY-9] Returns the items that a standby's row replaces. Returns 'unwanted' if a later item has replaced the row,
-   * or if storing the row would evict other items.
+   * [STBY-9] Plans storing an item that so far only a standby has. Returns the items that it would replace, or
+   * 'unwanted' if a later item has already replaced it or if storing it would evict other items.
    */
   planAdoption(row: ItemRow): ReadonlySet<Item> | 'known' | 'unwanted' {
     const overlapping = [...this.find(row.pool, row.account, row)];

@@ -27,8 +27,8 @@ export interface ItemRow extends StreamName, ItemFacts {
   readonly pool: string;
   readonly reader: string | undefined;
   /**
-   * Is true if a mailbox of version 0.5.0 or earlier stored the item. Those versions record no drops, and their `order`
-   * values may decrease.
+   * Is true if a mailbox of version 0.5.0 or earlier stored the item. Those versions keep no record of deletions, and
+   * their `order` values may decrease.
    */
   readonly isUnordered?: boolean;
 }
@@ -72,7 +72,7 @@ export type Measure = 'bytes' | 'items' | 'streams';
 export type Amounts = Record<Measure, number>;
 
 export interface Holding extends Amounts {
-  /** The items are in eviction order: by rank, and within a rank the oldest first. */
+  /** The items are in eviction order: files, then records and statuses, then keys. Each set has the oldest first. */
   readonly ranks: readonly [Set<Item>, Set<Item>, Set<Item>];
 }
 

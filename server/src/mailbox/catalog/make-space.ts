@@ -35,7 +35,7 @@ export interface Arrival {
 export function makeSpace(arrival: Arrival, quotas: Quotas): readonly Item[] | undefined {
   const plan = new Plan(arrival);
   const { all, namespace } = arrival;
-  // The narrow quotas come first, because their evictions also free space in the wider quotas.
+  // The quotas of the account and the namespace come first, because evicting for them also frees the total quota.
   const fits =
     plan.shrinkAccount(quotas.accountBytes) &&
     plan.shrink(namespace, 'streams', quotas.namespaceStreams) &&
@@ -84,8 +84,8 @@ class Plan {
   }
 
   /**
-   * Evicts from the account that uses the most. Accounts other than the uploader's are spared if they are within their
-   * equal share or use less than the uploader.
+   * Evicts items until the scope is within `max`, always from the account that uses the most. Another account than the
+   * uploader's is spared if it uses no more than an equal share of `max`, or no more than the uploader.
    */
   shrink(scope: Scope, measure: Measure, max: number): boolean {
     const amount = (account: string) => this.#amount(scope, account, measure);
@@ -115,7 +115,7 @@ class Plan {
 
   *#evictable(scope: Scope, account: string, measure: Measure): Generator<Item, undefined> {
     const ranks = scope.holdings.get(account)?.ranks ?? [];
-    // A file that evicted its own beginning would be uploaded for ever.
+    // A file's new blocks must not evict its earlier blocks, or the device would upload the file again and again.
     const sparesGrowing = this.#hasFile || measure === 'streams';
     for (const items of this.#hasFile ? ranks.slice(0, 1) : ranks) {
       for (const item of items) {

@@ -1,6 +1,6 @@
-// [STBY-5] Maintains a standby's copy of the backups. The standby removes an object only if the erasure is recorded. An
-// object that the active mailbox merely lacks is uploaded to the active mailbox, which may have lost its disk or have
-// taken over with an incomplete copy.
+// [STBY-5] Maintains a standby's copy of the pool backups. The standby deletes an object only if a tombstone records
+// its erasure. Any other object that the active mailbox lacks is uploaded to that mailbox, which may have lost its disk
+// or have taken over with an incomplete copy.
 
 import { decodeCbor } from '@rockpool/protocol';
 import type { Journal } from '../backup/journal.ts';
@@ -26,10 +26,10 @@ interface Deps {
 }
 
 export class BackupCopy {
-  /** Is true if objects that only this standby has remained after the last comparison. */
+  /** Is true if this standby still had objects that the active mailbox lacks when the last comparison ended. */
   hasSurplus: boolean | undefined;
   readonly #deps: Deps;
-  /** This standby has changed these pools' objects on the active mailbox, which must then reload the pools' indexes. */
+  /** The active mailbox must still reload the indexes of these pools, because this standby has sent it changes. */
   readonly #given = new Set<string>();
   #isFull = false;
 
@@ -60,7 +60,7 @@ export class BackupCopy {
         await this.store(await Promise.all(names.map((name) => this.#fetch(name))));
         await progress(names.length);
       }
-      // Erased objects other than files are removed last, because their replacements have only just been fetched.
+      // Erased objects other than files are removed only after the fetch, because it may bring their replacements.
       if (!this.#isFull) for (const name of surplus.erased) await objects.remove(name);
     }
     this.hasSurplus = hasSurplus;
@@ -70,7 +70,7 @@ export class BackupCopy {
   async store(all: readonly { name: string; data?: Uint8Array | undefined }[]): Promise<void> {
     const writes = all.map(async ({ name, data }) => {
       if (data === undefined || !parseName(name)) return;
-      // A mailbox of version 0.5.0 sends damaged objects, and never stops listing them.
+      // A damaged object is only marked as lost: a mailbox of version 0.5.0 sends such objects and keeps listing them.
       if (!isIntact(name, data)) return this.#deps.objects.trackLoss(name);
       if (await this.#deps.objects.putCopy(name, data)) return;
       this.#isFull = true;
@@ -89,7 +89,10 @@ export class BackupCopy {
     return { erased, others };
   }
 
-  /** Given the objects that only this standby has, resolves with those that the active mailbox should have too. */
+  /**
+   * Resolves with the objects to upload, given those that only this standby has. A standby that was offline for longer
+   * than tombstones last moves them to SET_ASIDE instead, because they may have been erased on purpose.
+   */
   async #keep(others: readonly string[]): Promise<readonly string[]> {
     const { objects, log, isOutdated } = this.#deps;
     if (others.length === 0 || !isOutdated()) return others;
@@ -99,8 +102,8 @@ export class BackupCopy {
   }
 
   /**
-   * Uploads objects and erasures to the active mailbox. Erasures go last, because the uploaded objects may replace the
-   * erased ones. Resolves with whether the active mailbox accepted everything.
+   * Uploads the objects in `names` to the active mailbox, and then makes it delete those in `erased`, which the uploads
+   * may replace. Resolves with whether the active mailbox accepted everything.
    */
   async #sendToActive(
     pool: string,
@@ -127,8 +130,8 @@ export class BackupCopy {
   }
 
   /**
-   * `deleted` objects go first, so that the items they name are never listed. Resolves with false if some objects were
-   * not accepted.
+   * The objects that record deletions are uploaded first, so that the active mailbox never lists the deleted items.
+   * Resolves with false if some objects were not accepted.
    */
   async #upload(names: readonly string[]): Promise<boolean> {
     let isTaken = true;
@@ -144,8 +147,8 @@ export class BackupCopy {
     for (const name of [...names.filter(isDeletion), ...names.filter((it) => !isDeletion(it))]) {
       const data = await objects.get(name);
       if (data === undefined) continue;
-      // Copies stored by version 0.4.0 have no record of erasures. If the active mailbox has all the items but not the
-      // object that deletes them, an owner may have undone the deletion.
+      // A copy from version 0.4.0 (term 0) has no tombstones. If the active mailbox has all the deleted items but not
+      // the object that records their deletion, an owner may have undone the deletion, so that object is discarded.
       const isInDoubt = isDeletion(name) && replica.position.term === 0;
       const deleted = isInDoubt ? decodeCbor(data, deletedSchema, OBJECT_BYTES_MAX) : undefined;
       if (deleted?.ok && !deleted.value.some((order) => orders.has(order)))

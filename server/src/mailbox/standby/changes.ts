@@ -46,7 +46,7 @@ export type Page = SchemaType<typeof pageSchema>;
 /** Each request of a session acknowledges the previous answer. A request without `session` begins a new session. */
 export const followSchema = map(
   { id: text(36), term: uint(), position: positionSchema, isWhole: flag },
-  /** `isComparing` means that the standby has more to do, so the active mailbox answers without waiting for a change. */
+  /** `isComparing` means that the standby is busy comparing, so the active mailbox must not hold the request open. */
   { session: uint(), page: pageSchema, isComparing: oneOf(1) },
 );
 export type Follow = SchemaType<typeof followSchema>;
@@ -79,8 +79,8 @@ const storedRowSchema = map({ key, payload: content.data }, content);
 export type StoredRow = SchemaType<typeof storedRowSchema>;
 
 /**
- * [STBY-9] An offer lists the rows that only a standby has. The active mailbox has every offered row that its answer
- * does not name.
+ * [STBY-9] A standby offers the rows that only it has to the active mailbox. The answer names the rows whose bytes are
+ * `wanted`, and the `unwanted` ones, which the standby deletes. The active mailbox has all the other rows.
  */
 export const offerSchema = array(storedRowSchema, KEYS_PER_PAGE);
 export const offerAnswerSchema = map({ wanted: keys, unwanted: keys });

@@ -1,5 +1,5 @@
-// [STBY-1] Implements a node's share in choosing the active mailbox: the node passes heartbeats on to the other nodes,
-// and answers each heartbeat with the current choice.
+// [STBY-1] Implements a node's part in choosing the active mailbox. The node forwards the mailboxes' heartbeats to the
+// other nodes, and answers each heartbeat with the current choice, which names the active mailbox.
 
 import { type Cluster, META, parseAddress } from '@rockpool/cluster';
 import { decodeKnownFields } from '@rockpool/protocol';
@@ -18,7 +18,10 @@ import type { ServiceHealth } from '../../observability/service-health.ts';
 import { acceptOnlyCbor, sendCbor } from '../../push/cbor-routes.ts';
 import { Roster } from './roster.ts';
 
-/** [STBY-8] A node of version 0.5.0 passes `copy` and `holders` on only to nodes that have sent this greeting. */
+/**
+ * [STBY-8] A node of version 0.5.0 forwards the replication state (`copy` and `holders`) only to nodes that have sent
+ * this greeting.
+ */
 const GREETING = encodeNodeMessage({ v: 1, type: 'mailbox' });
 
 type Told = Pick<MailboxMessage, 'beat' | 'choice' | 'holders'>;
@@ -34,8 +37,8 @@ export class MailboxChooser {
    */
   #removedHosts = new Set<string | undefined>();
   /**
-   * Only the last heartbeat that the active mailbox sent directly to this node is kept for repeating. Heartbeats from
-   * other nodes are not repeated, because they could circulate for ever.
+   * This is the last heartbeat that the active mailbox sent directly to this node. It is sent again when another node
+   * connects. Heartbeats that came through other nodes are not, because they could circulate for ever.
    */
   #activeBeat: { readonly beat: Heartbeat; readonly heardMs: number } | undefined;
 
@@ -98,13 +101,13 @@ export class MailboxChooser {
     if (message.beat || message.choice) this.#hear(message);
   };
 
-  /** Resolves with undefined if this node cannot speak for the cluster. */
+  /** Answers a heartbeat. Resolves with undefined if this node is not ready or cannot reach the Raft leader. */
   async answer(beat: Heartbeat): Promise<HeartbeatAnswer | undefined> {
     this.#hear({ beat });
     if (beat.id === this.#roster.choice?.id) this.#activeBeat = { beat, heardMs: this.#nowMs() };
     this.#tell(beat);
-    // A node that was cut off or paused still believes for a while that it is ready, so a barrier checks that. The
-    // barrier reaches the leader after the heartbeat.
+    // A node that was cut off or paused believes for a while that it is ready, so a Raft read barrier checks that. The
+    // barrier follows the forwarded heartbeat, so its success also shows that the leader has that heartbeat.
     if (beat.copy?.needsLeader) {
       const [{ status }] = await Promise.allSettled([
         this.#cluster.barrier(META, { timeoutMs: HEARTBEAT_EVERY_MS }),
@@ -133,7 +136,7 @@ export class MailboxChooser {
     });
   };
 
-  /** This node's machine is counted separately, even if a peer shares it. At worst that makes the next active mailbox wait. */
+  /** This node's machine is counted twice if a peer shares it. At worst that delays a failover. */
   get #machines(): number {
     return 1 + this.#hostsOfPeers().size;
   }
@@ -154,9 +157,9 @@ export class MailboxChooser {
   }
 
   /**
-   * A returning node must learn the choice before it is ready, or it would confirm its own mailbox's outdated choice.
-   * The node must also learn which standbys are in sync, or it would wait a minute for an active mailbox that dies at
-   * that moment.
+   * A node that reconnects must learn which mailbox is active before it is ready, or it would confirm its own mailbox's
+   * outdated belief. It must also learn which standbys are in sync. Otherwise, if the active mailbox died just then,
+   * the node would wait a minute before the failover.
    */
   #greet(): void {
     for (const { id } of connectedPeers(this.#cluster)) this.#cluster.nodes.send(id, GREETING);

@@ -15,15 +15,15 @@ import {
 import { type Clock, Waiters } from './clock.ts';
 import type { Replica } from './replica.ts';
 
-/** A standby is dropped if its acknowledgement is overdue by this long. */
+/** A standby's session is ended if its acknowledgement is overdue by this long. */
 const SILENCE_MAX_MS = 4_000;
 /** A standby gets extra time for a large answer, as if its connection had 2 Mbit/s. */
 const SLOW_LINK = { bytesPerMs: 250, maxMs: 12_000 };
 /** After a takeover or a start, answers to devices wait this long for the first standby. */
 const GRACE_MS = 3_000;
 /**
- * Limits the queue of a standby that answers do not wait for yet. Beyond the limit, the standby keeps what it has
- * received and starts a new comparison.
+ * Limits the queued changes for a standby that is still catching up, since devices' requests do not wait for such a
+ * standby. Beyond the limit its session ends: it keeps what it has received, and starts a new comparison.
  */
 const QUEUE_BYTES_MAX = 32 * 1024 * 1024;
 
@@ -37,8 +37,8 @@ interface Standby {
   sent: number;
   acknowledged: number;
   /**
-   * This is the count of changes when the standby's copy became complete. From then on answers wait for the standby,
-   * which is in sync once it has acknowledged this count.
+   * This is the count of changes when the standby's copy became complete. From then on answers to devices wait for the
+   * standby, which is in sync once it has acknowledged this count.
    */
   wholeAt: number | undefined;
   /**
@@ -73,8 +73,8 @@ export class Feed {
   #count = 0;
   #reports = 0;
   /**
-   * Counts how often a standby that was in sync has been dropped. The count starts at 1, because the nodes may still
-   * rely on the standbys of an earlier feed.
+   * Counts how often a standby has fallen out of sync. The count starts at 1, which forces a first report to the nodes:
+   * they may still believe that the standbys from an earlier period of serving are in sync.
    */
   #losses = 1;
   #announcedLosses = 0;

@@ -34,7 +34,7 @@ export interface FollowerDeps {
   readonly objects: Journal | undefined;
   readonly clock: Clock;
   readonly log: StoreOptions['log'];
-  /** Returns whether this standby has been offline for longer than erasures are remembered. */
+  /** Returns whether this standby has been offline for longer than the tombstones of erased backup objects last. */
   isOutdated(): boolean;
   /** Is called when replication fails, which may mean that the active mailbox is gone. */
   failed(): void;
@@ -132,7 +132,10 @@ export class Follower {
     }
   }
 
-  /** Follows the active mailbox. Resolves only when a full disk, here or on the active mailbox, is due to be tried again. */
+  /**
+   * Compares with the active mailbox, and then keeps applying its changes. Resolves only when it is time to start over,
+   * because the disk of either mailbox was full.
+   */
   async #follow(): Promise<void> {
     const { replica, clock, log } = this.#deps;
     this.isSettled = false;
@@ -170,7 +173,7 @@ export class Follower {
 
   async #compareMail(): Promise<void> {
     const { replica } = this.#deps;
-    // Surplus items are kept until the comparison ends, because their replacements may be on a later page.
+    // Items that only this standby has are kept until the comparison ends: their replacements may be on a later page.
     const surplus: (readonly Uint8Array[])[] = [];
     for (let from: Uint8Array = COMPARED.from; Buffer.compare(from, COMPARED.to) < 0; ) {
       const { compared } = await this.#step(await replica.page(from));

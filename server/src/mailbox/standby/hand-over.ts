@@ -1,5 +1,5 @@
-// [STBY-9] Lets a standby offer the rows that only it has to the active mailbox, and delete the rows that are not
-// wanted.
+// [STBY-9] A standby sends the rows that only it has to the active mailbox, and deletes those that the active mailbox
+// does not want.
 
 import { decodeKnownFields, encodeCbor } from '@rockpool/protocol';
 import { asBuffer } from '../rows.ts';
@@ -18,8 +18,8 @@ interface Deps {
 }
 
 /**
- * Rejects with NoSpace if the active mailbox is full. Most surplus items have merely expired or been removed, so their
- * bytes are sent only on request.
+ * Sends the rows first, and an item's bytes only if the active mailbox asks for them, because it lacks most of these
+ * items only because they have expired or were deleted. Rejects with NoSpace if the active mailbox is full.
  */
 export async function handOver(deps: Deps, keys: readonly Uint8Array[]): Promise<void> {
   const { replica } = deps;

@@ -31,7 +31,7 @@ export async function listenForPeers(secret: string, address: string, serve: Req
   return () => server.close().closeAllConnections();
 }
 
-/** TLS identifies the peer port, because the port behind the reverse proxy has no TLS. */
+/** Only other mailboxes connect with TLS. Devices come through the reverse proxy, to a port with plain HTTP. */
 export function isFromPeer({ socket }: IncomingMessage): boolean {
   return socket instanceof TLSSocket;
 }

@@ -1,5 +1,5 @@
-// [STBY-4] Presents a mailbox's rows and block files to replication. All changes are committed here, and a standby
-// compares and applies them here.
+// [STBY-4] Gives replication access to a mailbox's rows and block files. The active mailbox commits all its changes
+// through this class, and a standby uses it to compare its copy and to apply those changes.
 
 import { createHash } from 'node:crypto';
 import type { Operation } from '@rockpool/storage';
@@ -28,11 +28,11 @@ import {
   type StoredRow,
 } from './changes.ts';
 
-/** The erasure of an object is remembered for at least this long, and at most twice as long. */
+/** The tombstone of an erased backup object lasts at least this long, and at most twice as long. */
 export const ERASURES_KEPT_MS = 30 * 24 * 3600_000;
 /**
- * Comparisons cover this key range. The rows with the items' bytes sort before the range, and are sent together with
- * their items.
+ * A standby and the active mailbox compare the keys in this range. The rows with the items' bytes lie outside it,
+ * because they are sent together with their items.
  */
 export const COMPARED = { from: rowRange('e').from, to: rowRange('s').to };
 
@@ -163,8 +163,8 @@ export class Replica {
   }
 
   /**
-   * Works out what the standby that sent the page lacks. Rows may change during the comparison, because the changes
-   * that follow correct any difference.
+   * Compares a page of a standby's keys with this mailbox's, and works out what the standby lacks. Rows may safely
+   * change meanwhile, because the standby receives those changes afterwards.
    */
   async compare(theirs: Page) {
     const textOf = (key: Uint8Array) => asBuffer(key).toString('latin1');
@@ -189,13 +189,13 @@ export class Replica {
     const { adopted = [], surplus = [] } = Object.groupBy(lacking, (key) =>
       tableOf(key) === 'e' ? 'adopted' : 'surplus',
     );
-    // [STBY-5] The standby erased these objects while it served alone, so its records of the erasures are adopted.
+    // [STBY-5] The standby erased these backup objects while it served alone, so this mailbox stores their tombstones.
     if (adopted.length > 0)
       await this.commit(adopted.map((key) => ({ key, payload: KEY_ONLY_PAYLOAD })));
     return { changes, compared: { next, items, surplus } };
   }
 
-  /** [STBY-5] Records an erasure. The record must be durable before the object is removed. */
+  /** [STBY-5] Stores the tombstone of a backup object. It must be durable before the object is removed. */
   async trackErasure(name: string, dateMs: number): Promise<void> {
     const period = Math.floor(dateMs / ERASURES_KEPT_MS);
     await this.commit([{ key: erasureKey(period, hashOf(name)), payload: KEY_ONLY_PAYLOAD }]);

@@ -18,14 +18,20 @@ import { replaceFile } from '../../replace-file.ts';
 import { databaseIn } from '../open-store.ts';
 
 const FILE = 'standby.json';
-/** `copiedMs` and `joinedMs` are set once nodes that choose an active mailbox have answered a heartbeat. */
+/**
+ * `joinedMs` is when the nodes first told this mailbox which mailbox is active. `copiedMs`, set from then on, is when
+ * it last had a complete copy.
+ */
 const schema = map(
   { v: oneOf(1), id: text(36) },
   { choice: choiceSchema, copiedMs: uint(), joinedMs: uint() },
 );
 export type RoleFile = SchemaType<typeof schema>;
 
-/** Must be called before the store is opened, because an existing store without this file is taken to have served alone. */
+/**
+ * Must be called before the store is opened, which creates the database. A database without this file is taken to
+ * belong to a mailbox that has served without standbys.
+ */
 export function openRoleFile(dataDir: string, address: string): RoleFile {
   const path = join(dataDir, FILE);
   if (existsSync(path)) {
@@ -40,7 +46,10 @@ export function openRoleFile(dataDir: string, address: string): RoleFile {
   return writeRoleFile(dataDir, { v: 1, id, ...(existsSync(databaseIn(dataDir)) && { choice }) });
 }
 
-/** Records a former standby that serves alone as the active mailbox, so that it keeps its mail when it gets standbys again. */
+/**
+ * If a former standby is started without peers, marks it as the active mailbox, so that it keeps its mail when it gets
+ * peers again.
+ */
 export function trackServingAlone(dataDir: string): undefined {
   if (!existsSync(join(dataDir, FILE))) return;
   const { choice, ...file } = openRoleFile(dataDir, '');

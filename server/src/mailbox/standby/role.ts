@@ -1,5 +1,5 @@
-// [STBY-1] [STBY-3] Tracks whether this mailbox is the active one or a standby, by sending heartbeats and following the
-// nodes' choice.
+// [STBY-1] [STBY-3] Tracks whether this mailbox is the active one or a standby. It sends heartbeats to the nodes, whose
+// answers name the mailbox that they have chosen to be active.
 
 import { randomUUID } from 'node:crypto';
 import { decodeKnownFields, encodeCbor } from '@rockpool/protocol';
@@ -29,7 +29,7 @@ import { PortClosed, type Transport } from './transport.ts';
 
 /** An active mailbox that no node has confirmed for this long may have been replaced. */
 const LEASE_MS = 8_000;
-/** A request waits this long for a takeover, because a device that is refused would back off for longer and longer. */
+/** While no mailbox is active, a request is held this long, because a refusal would make the device back off. */
 const HOLD_MS = 12_000;
 export const ASK_TIMEOUT_MS = 2_000;
 /** Heartbeats are sent at this shorter interval while no device can be served. */
@@ -52,8 +52,8 @@ export interface RoleDeps<L extends Transport> {
   save(file: RoleFile): void;
   connect(address: string): L;
   /**
-   * Resolves with the first answer from a node. Resolves with undefined if `mayNotChoose` is set and the nodes do not
-   * choose an active mailbox.
+   * Posts a heartbeat, and resolves with the first answer from a node. If the nodes do not support heartbeats, resolves
+   * with undefined if `mayNotChoose` is set, and rejects otherwise.
    */
   askNodes(beat: Uint8Array, mayNotChoose: boolean): Promise<Uint8Array | undefined>;
 }
@@ -171,8 +171,8 @@ export class Role<L extends Transport> {
   }
 
   /**
-   * [STBY-6] Handles a loss of mail. The mailbox takes a new id, so that a standby that has the mail takes over, and
-   * then copies the mail back.
+   * [STBY-6] Handles a loss of mail. This mailbox takes a new id, so that the nodes make a standby with the mail
+   * active. This mailbox then copies the mail back from it.
    */
   trackLoss(): void {
     const hasJoined = this.#file.copiedMs !== undefined;
@@ -342,8 +342,8 @@ export class Role<L extends Transport> {
     if (backups?.journal)
       backups.journal.listener = {
         willErase: async (name) => {
-          // A mailbox that may have been replaced must not erase: its successor may have undone the deletion, yet would
-          // apply the erasure.
+          // A mailbox that may have been replaced must not erase objects. An owner may have undone the deletion on the
+          // new active mailbox, which would later receive this tombstone and erase the object anyway.
           if (this.hasRole && this.target !== 'here') throw new Refusal('noActive');
           await replica.trackErasure(name, clock.dateMs());
         },

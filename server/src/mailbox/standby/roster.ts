@@ -15,15 +15,18 @@ const SILENCE_MAX_MS = 6_000;
 /** A successor that was not in sync lacks mail, so it is worth waiting this long for the active mailbox to restart. */
 const RESTART_MAX_MS = 60_000;
 /**
- * After a power cut no node knows which standbys were in sync. The wait is short, because nearly always all were, and a
- * machine that starts late hands over what it has.
+ * After a power cut no node knows which standbys were in sync, so the leader waits this long for all mailboxes to
+ * start. The wait is short: nearly always all were in sync, and a late one sends its extra mail to the active one.
  */
 const POWER_CUT_MS = 10_000;
-/** A Raft leader that was paused or cut off hears from the active mailbox again within this time. */
+/** The leader waits this long before a failover, because it may itself have been paused and have missed heartbeats. */
 const DOUBT_MS = 3_000;
-/** An active mailbox that has merely lost the connections to its standbys reports so within this time. */
+/**
+ * The leader waits this long if all standbys find the active mailbox's port closed. A mailbox that still runs reports
+ * within this time that it has lost its standbys, which prevents the failover.
+ */
 const CLOSED_MS = 400;
-/** Rates how badly each error hinders a mailbox. Errors that are not listed would also affect a mailbox on any other machine. */
+/** A mailbox may be replaced by one whose error is less severe. Errors that no failover cures are not listed. */
 const HINDRANCE: Partial<Record<string, number>> = { noFiles: 1, full: 2, cannotWrite: 2 };
 const FORGET_AFTER_MS = 24 * 3600 * 1000;
 
@@ -80,8 +83,8 @@ export class Roster {
   }
 
   /**
-   * Stops reporting the standbys that are silent. This is right once a machine has been removed, or a new mailbox has
-   * replaced an old one.
+   * Stops reporting silent standbys as down. Is called when a machine has been removed or a new mailbox has appeared,
+   * because a silent standby is then probably gone for good.
    */
   forgetSilent(nowMs: number): void {
     this.#forgottenMs = nowMs;
@@ -144,7 +147,10 @@ function isNewer(one: Holders, other: Holders): boolean {
   return (a.term - b.term || a.index - b.index || one.count - other.count) > 0;
 }
 
-/** Being in sync ranks above the position's index, because backup objects have no position and a heartbeat is seconds old. */
+/**
+ * Sorts the best successor first. Being in sync counts more than the replication index, because the index does not
+ * cover backup objects, and comes from a heartbeat that may be seconds old.
+ */
 function bestFirst(a: Ranked, b: Ranked): number {
   const [one, other] = [a.copy?.position ?? NO_POSITION, b.copy?.position ?? NO_POSITION];
   const byHolding = Number(b.isHolder) - Number(a.isHolder);

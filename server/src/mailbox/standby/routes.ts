@@ -15,7 +15,7 @@ import type { Role } from './role.ts';
 /** Only these headers are forwarded. Others, such as Trailer, can make the proxy throw an error that nothing catches. */
 const PASSED_HEADERS = ['authorization', 'content-type', 'content-length', 'transfer-encoding'];
 
-/** Returns a hook that lets a request continue on the active mailbox, and forwards it from a standby. */
+/** Returns a hook that forwards a device's request if this mailbox is a standby, and does nothing if it is active. */
 export function forwardToActive(
   role: Role<PeerTransport>,
   clientAddressOf: (request: FastifyRequest) => string,
@@ -33,7 +33,7 @@ export function forwardToActive(
     const target = await role.awaitTarget();
     if (target === 'here') return;
     if (reply.raw.closed) throw new Refusal('noActive');
-    // Two mailboxes with different choices must not pass a request back and forth.
+    // Two mailboxes that each believe the other to be active must not pass a request back and forth.
     if (isFromPeer(raw)) throw new Refusal('noActive');
     if (Number(raw.headers['content-length']) > DISCARDED_BYTES_MAX) throw new Refusal('tooLarge');
     const needed = Object.entries(raw.headers).filter(([name]) => PASSED_HEADERS.includes(name));
@@ -41,8 +41,8 @@ export function forwardToActive(
       ...Object.fromEntries(needed),
       [CLIENT_ADDRESS_HEADER]: clientAddressOf(request),
     };
-    // The path of the matched route is forwarded instead of the client's URL, because the peer connection also gives
-    // access to /peer.
+    // The path of the matched route is forwarded instead of the client's URL, so that a client cannot reach /peer
+    // through this trusted connection.
     raw.url = request.routeOptions.url;
     reply.hijack();
     await proxy

@@ -1,6 +1,6 @@
-// Handles the frames about always-on devices that offer to join anybody's pool
-// (docs/internals/protocol/own-devices.md). A device's right to do so is checked at each use, because its account may
-// have been demoted, or have reached its limit of pools, since the offer.
+// Handles the frames about always-on devices that any user may invite into a pool
+// (docs/internals/protocol/own-devices.md). Such a device is checked at each use: since it announced itself, its owner
+// may have stopped being an administrator, or have reached the limit of pools.
 
 import { type Bytes, equalBytes, findDevice, type Ref, refuse } from '@rockpool/protocol';
 import type { Outcome, Session } from '../session.ts';
@@ -12,8 +12,8 @@ interface Device {
 }
 
 /**
- * Resolves with the device's keys, or with undefined unless the device is a full device of kind `anchor` that belongs
- * to an administrator.
+ * Resolves with the device's keys if it is an administrator's always-on device (kind `anchor`) and is not temporary.
+ * Otherwise resolves with undefined.
  */
 async function anchorKeys({ commands, administration }: GatewayContext, { user, device }: Device) {
   const state = await commands.view.connectingUser(user);

@@ -31,8 +31,8 @@ type Frame<T extends ClientFrame['type']> = Extract<ClientFrame, { type: T }>;
 type Handled = Promise<Answer | RefusedAnswer>;
 
 /**
- * `queue` covers only reading and verifying, so that a client that waits for other nodes does not keep the other
- * clients waiting.
+ * Only reading the account and verifying the signature run in `queue`. Waiting for this node to catch up runs outside
+ * it, so that other clients are not held up.
  */
 export async function handleAuth(
   context: GatewayContext,
@@ -44,7 +44,8 @@ export async function handleAuth(
   if (!read.ok && read.code === 'AUTH_DEVICE_UNKNOWN') {
     // The device may just have been added through another node.
     await context.commands.view.catchUp(frame.user);
-    // The branches are read first, so that the second attempt sees a branch that is chosen in between.
+    // After a restore, the device may be only in a fork of the chain that is not chosen yet. Forks are checked before
+    // the second attempt, so that a fork that is chosen in between is not missed by both checks.
     const waiting = await queue.run(() => refusalIfInBranch(context, session, frame));
     read = await queue.run(() => authenticate(context, session, frame));
     if (!read.ok && waiting !== undefined) return waiting;
@@ -74,7 +75,7 @@ export async function handleAuth(
 interface Authenticated {
   readonly device: AuthenticatedDevice;
   readonly isSuspended: boolean;
-  /** This is the hub's count of changes from before the account was read. */
+  /** This is `hub.changesOf` from before the account was read, to detect a suspension or revocation in between. */
   readonly changes: number;
 }
 
@@ -106,9 +107,9 @@ async function authenticate(
 }
 
 /**
- * [GW-15] Between the end of a grace period and the choice of a branch, a device whose chain entry was collected must
- * not be told that it is unknown, or it would conclude that it was removed. Only the holder of the device's key gets
- * the refusal returned here.
+ * [GW-15] After a restore, clients resend lost chain entries for a while, which may form several forks (branches).
+ * From the end of that grace period until a fork is chosen, a device that is only in a fork must not be told that it is
+ * unknown, or it would conclude that it was removed. It gets the refusal returned here, if it proves its key.
  */
 async function refusalIfInBranch(
   { commands, nodeId }: GatewayContext,

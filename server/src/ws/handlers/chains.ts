@@ -1,4 +1,5 @@
-// Handles the frames that append chain entries, hand lost entries back, and read chains and the user's list of pools.
+// Handles the frames that append chain entries, resend entries that a restore has lost, and read chains and the user's
+// list of pools.
 
 import { type ClientFrame, type Ref, type Refusal, refuse } from '@rockpool/protocol';
 import { appendChainEntry } from '../../commands/append-chain-entry.ts';
@@ -32,7 +33,7 @@ export async function handleStatement(
   return { type: 'ok', ...appended.value };
 }
 
-/** Adds the time that the client has to wait to a CHAIN_GRACE refusal. */
+/** Chains are frozen for a while after a restore (CHAIN_GRACE). Adds the remaining time to such a refusal. */
 async function withGraceRetry(
   { view, nowMs }: GatewayContext['commands'],
   ref: Ref,

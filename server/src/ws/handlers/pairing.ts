@@ -1,5 +1,5 @@
-// Handles the frames of two devices that are being paired, so that one device can add the other to its account, or hand
-// something over to it.
+// Handles the frames of two devices that are being paired, so that one can add the other to its account, or send it a
+// text or a file link (a hand-over).
 
 import { type ClientFrame, readPairingCode, refuse } from '@rockpool/protocol';
 import { countPairingTry } from '../../commands/count-pairing-try.ts';
@@ -20,7 +20,7 @@ export async function handleRendezvous(
   return opened.ok ? { type: 'rendezvous', ...opened.value } : opened;
 }
 
-/** The attempt is counted in the Raft log before the client learns whether the code exists. */
+/** To limit guessing, the attempt is counted in the Raft log before the client learns whether the code exists. */
 export async function handleMeet(
   { commands, pairings }: GatewayContext,
   session: Session,
@@ -49,7 +49,7 @@ export async function handleTakeOver(
 ): Handled {
   if (!/^\d{6}$/.test(code)) return refuse('LINK_UNKNOWN', 'the code is invalid');
   if (session.ended) return refuse('LINK_ENDED', 'the socket has closed');
-  // The answer leaves out the member's address, which a stranger must not learn.
+  // Unlike `meet`, the answer leaves out the other device's IP address, because this client needs no account.
   const met = await pairings.meet(session, code);
   return met.ok ? { type: 'ok' } : met;
 }
