@@ -16,8 +16,8 @@ export function firstPoolId(): Id | undefined {
 let describe: ((pool: PoolView) => object | undefined) | undefined;
 
 /**
- * Sets the function that describes a pool's screen. Only the panes know how a pool looks, and they load after the
- * engine has started.
+ * Registers the function that makes the stored picture of a pool's screen. It is injected, because it belongs to the
+ * panes, whose code loads after the engine has started.
  */
 export function setScreenSource(source: typeof describe): void {
   describe = source;

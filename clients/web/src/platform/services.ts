@@ -26,7 +26,7 @@ export interface AppServices {
   /** The lock is set if the stored data is encrypted while the page is closed. */
   readonly lock?: OpenedLock | undefined;
   /**
-   * Deletes everything that this page stores in the browser, and opens a page that clears the browser's own copies.
+   * Deletes everything that this page stores in the browser, and opens a page that is served with `Clear-Site-Data`.
    * Resolves to 'offline' if no server delivers that page.
    */
   startAnew(isAccountClosed?: boolean): Promise<'reloading' | 'offline'>;

@@ -30,17 +30,14 @@ export interface Feature {
   /** Traits tell the shell how to treat a pool or a message. If two features set the same trait, the later feature wins. */
   readonly poolTraits?: readonly PoolTraitsOf[];
   readonly messageTraits?: readonly MessageTraitsOf[];
-  /** The first result of these functions replaces a message's text wherever the text is quoted, listed or announced. */
+  /** Each function may replace a message's text in quotes, lists and announcements. The first result is used. */
   readonly textWords?: readonly TextWordsOf[];
 
   /** These bars about the device or the account appear in whichever pane is shown. */
   readonly pageBars?: readonly FunctionComponent[];
   /** These components stay mounted as long as the page, and render a dialog or nothing. */
   readonly pageParts?: readonly FunctionComponent<{ readonly pool: PoolView | undefined }>[];
-  /**
-   * Panels show the activities that this page takes part in, such as a call, above the conversation of whichever pool
-   * is open.
-   */
+  /** Panels show running activities, such as a call. They stay above the conversation, whichever pool is open. */
   readonly panels?: readonly FunctionComponent<PoolsProps & { readonly shownId: Id | undefined }>[];
   /** These components form the screen of an account without pools. */
   readonly withoutPools?: readonly FunctionComponent[];
@@ -90,7 +87,7 @@ export interface Feature {
   /** These buttons appear between the message field and the Send button. */
   readonly composerButtons?: readonly FunctionComponent<ComposerProps>[];
 
-  /** The first body that accepts a message is rendered in place of the message's text. */
+  /** Custom renderers, as for a poll. The first whose `takes` accepts a message is rendered in place of its text. */
   readonly messageBodies?: readonly MessageBody[];
   /** These labels appear in the line above the body of a message. */
   readonly messageLabels?: readonly MessageLabel[];
@@ -104,14 +101,14 @@ export interface Feature {
   readonly messageActions?: readonly MessageAction[];
 
   /**
-   * The details pane of a pool other than "My devices" begins with `detailControls`: the members and the everyday
-   * controls. A row of `detailButtons` follows.
+   * These components, such as the list of members, appear at the top of a pool's details pane, followed by a row of
+   * `detailButtons`. Neither is shown for "My devices".
    */
   readonly detailControls?: readonly FunctionComponent<PoolProps>[];
   readonly detailButtons?: readonly FunctionComponent<PoolProps>[];
   /** These sections appear below the buttons of the details pane. Wrap a list of unlimited length in `atEnd`. */
   readonly detailSections?: readonly FunctionComponent<DetailProps>[];
-  /** These components add further ways to bring people in to the invite dialog. */
+  /** These components appear in the invite dialog, and offer other ways to add people. */
   readonly inviteChoices?: readonly FunctionComponent<PoolProps>[];
   /** These buttons appear in the list of members, beside every member except the person. */
   readonly memberButtons?: readonly FunctionComponent<MemberProps>[];
@@ -204,7 +201,7 @@ export interface MessageAction {
   /** The engine checks the permission again when the action runs. */
   isAllowed(entry: Message, rights: MessageRights): boolean;
   run(entry: Message, deps: ActionDeps): void;
-  /** If true, the action also has a button on the message under the pointer. */
+  /** If true, the action also has a button beside the message while the mouse is over it. */
   readonly isInBar?: boolean;
   /** If true, the action is seldom needed, and the menu lists it under "More". */
   readonly isRare?: boolean;

@@ -39,7 +39,7 @@ import './details.css';
 
 const t = texts('shell', english);
 
-/** The remaining code is loaded after this delay, by which time the first screen has loaded what it needs. */
+/** Lazy-loaded code is prefetched after this delay, by which time the first screen has loaded what it needs. */
 const BACKGROUND_DELAY_MS = 2_000;
 /**
  * An unknown pool is reported as missing only after this delay, because a notification may name a pool that this device
@@ -95,7 +95,7 @@ function Panes() {
   useEarlyTexts(listed, { outbox, draftOf });
   useKeyboard({ pools: listed, active, shown, toggleDetails: details.toggle });
 
-  // A missing pool is reported as active too, so that a new device opens that pool before the others.
+  // The pool in the URL is reported as active even if this device lacks it, so that a new device fetches it first.
   const wantedId = open === 'missing' ? place.poolId : seenId;
   useEffect(() => {
     rockpool.setActivePool(wantedId, [], wantedId === undefined ? [] : [wantedId]);
@@ -200,8 +200,8 @@ function MissingPool() {
 function Details(props: {
   readonly pool: PoolView;
   /**
-   * True on a narrow screen, where this pane is the page's main content. The parent passes the value, because a media
-   * query in this pane could change one render earlier, and the bars would then disappear with this pane.
+   * True on a narrow screen, where this pane is the main content and holds the page's banners. It is a prop, because a
+   * media query here could update one render before the parent's, and the banners would be unmounted with this pane.
    */
   readonly isOnlyPane: boolean;
   /** Scrolls to an entry in the conversation. */

@@ -54,8 +54,8 @@ export function hasHadPool(me: Me | undefined): boolean {
 function useKeepInAddress(poolId: Id | undefined): void {
   const place = usePlace();
   const { arrival, me } = useView();
-  // The URL is left alone while a new device fetches its pools, because the pool with the newest message is not known
-  // yet.
+  // While a new device fetches its pools, none is put into the URL. The default is the pool with the newest message,
+  // which is not known yet.
   const isSettled = arrival.kind === 'none' && (place.poolId !== undefined || !me?.firstSync);
   useEffect(() => {
     const isStale = place !== places.current() || isSecretLink(location.hash);

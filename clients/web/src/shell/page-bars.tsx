@@ -1,5 +1,5 @@
-// Positions the bars that report on the device and the account. Bars appear unprompted, so each pane has a place for
-// them where they shift no control.
+// Positions the bars with notices about the device and the account. They can appear at any time, so each pane has a
+// slot for them where they do not move a control that the person is about to press.
 
 import { createContext, type ReactNode, useCallback, useContext, useState } from 'react';
 import { createPortal } from 'react-dom';
@@ -17,7 +17,7 @@ export function PageBars(props: { readonly bars: ReactNode; readonly children: R
   );
 }
 
-/** Marks where the bars appear. The page must render exactly one `PlaceOfBars` at a time. */
+/** Marks where the bars appear. The page must render exactly one `PageBarsSlot` at a time. */
 export function PlaceOfBars() {
   const bars = useContext(BarsContext);
   const take = useCallback((place: HTMLElement | null) => bars && place?.append(bars), [bars]);

@@ -15,7 +15,7 @@ export type Message = TextEntry | FileEntry;
 export type PoolRights = Pick<PoolView, 'role' | 'members'> & {
   readonly rules?: PoolView['rules'] | undefined;
   readonly alarm?: PoolView['alarm'] | undefined;
-  /** Callers set this field if they pass too little of the pool's view for `poolTraits` to work. */
+  /** True for a private chat. Needed only if the caller passes too little of the view for `poolTraits` to find out. */
   readonly isPair?: boolean;
 };
 
@@ -31,7 +31,7 @@ export function isSilenced({ rules, members }: PoolRights, member?: MemberView):
   return it?.role === 'member' && rules.silenced.includes(it.userId);
 }
 
-/** A private chat carries only texts and files until both people have used its own pool. */
+/** A private chat begins as whispers in a shared pool. It has only texts and files until both use a pool of its own. */
 export function hasAllFeatures(pool: PoolRights): boolean {
   return !poolTraits(pool).isLimited;
 }
@@ -71,12 +71,12 @@ export function mayEdit(entry: Message, pool: PoolRights): entry is TextEntry {
 export function isOnlyOwner({ role, members }: PoolView): boolean {
   const others = members.filter(({ isMe }) => !isMe);
   const living = others.filter(({ isDeleted }) => !isDeleted);
-  // The pool's chain requires an owner even if all remaining members have deleted accounts.
+  // A pool must have an owner even if all its other members have deleted their accounts.
   const needing = living.length > 0 ? living : others;
   return role === 'owner' && needing.length > 0 && needing.every((it) => it.role === 'member');
 }
 
-/** An alarm about the pool's chains can stop all sending. */
+/** Returns false while a security alarm about the signed logs of the pool or its members stops all sending. */
 export function maySend({ alarm }: PoolRights): boolean {
   return alarm?.level !== 'stop';
 }

@@ -11,8 +11,8 @@ export function useSlots(): Slots {
 }
 
 /**
- * A slot's components never change, so they need no React keys. A component that throws is omitted until its message or
- * pool changes.
+ * Renders a slot's components. They need no React keys, because the list never changes. A component that throws is
+ * omitted until its message or pool changes.
  */
 export function drawAll<Props extends object>(
   parts: readonly FunctionComponent<Props>[],

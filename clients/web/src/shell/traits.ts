@@ -5,8 +5,8 @@ import type { FileEntry, Id, PoolView, TextEntry } from '@rockpool/client-core';
 
 export interface PoolTraits {
   /**
-   * Set if the pool is for exactly two people. Inviting and whispering are then off, and these texts replace the texts
-   * about a group.
+   * Set for a private chat, in which inviting and whispering are off. `summary` gives the header's subtitle, and
+   * `empty` the text of an empty conversation.
    */
   readonly pair?: { summary(pool: PoolView): string; empty(pool: PoolView): string };
   /** The user id of the other person in a two-person pool. */
@@ -15,15 +15,15 @@ export interface PoolTraits {
   readonly isLimited?: boolean;
   /** True if no message in the pool causes a notification. */
   readonly isMuted?: boolean;
-  /** The pools that this pool has replaced. Their URLs and drafts belong to this pool. */
+  /** The pools that this one has replaced, such as a duplicate private chat. It takes over their URLs and drafts. */
   readonly replaces?: readonly Id[];
-  /** The entries that have their own rows in the list of pools. */
+  /** The ids of the entries that get their own rows in the list of pools, such as requests for a private chat. */
   readonly listedApart?: readonly Id[];
   /** Set if a server keeps messages for later delivery, so that people need not be online at the same time. */
   readonly laterDelivery?: 'works' | 'disturbed';
-  /** True if nothing on the server that keeps messages shows that this device has the pool's earlier messages. */
+  /** True if the mailbox suggests that this device lacks some of the person's own earlier messages. */
   readonly mayLackEarlier?: boolean;
-  /** The reason why messages that a server keeps have not reached this device yet. */
+  /** Why messages on the server are not shown yet: they are still downloading, or this device lacks their key. */
   readonly awaits?: 'fetching' | 'key';
   /**
    * `isUploading` returns true while one of the person's files is being uploaded to the server. `uploadInWords`
@@ -40,10 +40,7 @@ export interface MessageTraits {
   readonly railLine?: string;
   /** True if the message is sent as a whisper but is shown like any other message. */
   readonly hidesWhisper?: boolean;
-  /**
-   * True if the message is a poll for which closing has a special meaning, so that its feature provides its own closing
-   * action.
-   */
+  /** True for a poll that the usual Close action must not close, such as the poll behind a calendar event. */
   readonly hasOwnClosing?: boolean;
   /** True if the message is highlighted and has its own heading. */
   readonly isImportant?: boolean;

@@ -12,9 +12,9 @@ const UPDATE_RETRY_MS = 15_000;
 const RELOAD_RETRY_MS = 1_000;
 
 /**
- * While the servers use another protocol version, fetches their build of the page, and reloads as soon as a reload
- * would lose nothing. A locked browser is not reloaded, because it would ask for the passkey. Returns true if a reload
- * would show the servers' build.
+ * While the servers use another protocol version, fetches their build of the page, and reloads as soon as that would
+ * lose nothing. With the passkey lock on, it does not reload, because the person would have to unlock the page again.
+ * Returns true if a reload would show the servers' build.
  */
 export function useSelfUpdate(): boolean {
   const { lock, isBorrowed, askAgent } = useServices();

@@ -1,6 +1,6 @@
-// Builds the snapshot of a pool that `StoredScreen` draws. The list is aligned at the bottom, so the snapshot includes
-// rows from the newest backwards only while their heights are certain. Rows above an event or a file card appear once
-// the engine runs, and shift nothing.
+// Builds the snapshot of a pool that `StoredScreen` draws at startup. Nothing may move when the real list replaces it.
+// The list is aligned at the bottom, so the snapshot goes back from the newest row, and stops at the first whose height
+// it cannot reproduce, such as an event or a file card.
 
 import { type Entry, isUnread, type PoolView } from '@rockpool/client-core';
 import { describeAlbum } from '../features/files/albums/album.tsx';
@@ -34,7 +34,7 @@ import type { Screen, ScreenMessage, ScreenRow } from './stored-screen.tsx';
 /** A stored screen's size is limited, because each start reads the summaries of all pools. */
 const ROWS_MAX = 24;
 const CHARACTERS_MAX = 5_000;
-/** A message with more reactions has no certain height, because they may wrap to another line or be collapsed. */
+/** A message with more reactions is not stored. They may wrap or be collapsed, so its height is unpredictable. */
 const REACTIONS_MAX = 4;
 /** Picture previews are stored up to this total size, newest first, and only for the pool that will open at the next start. */
 const PREVIEW_BYTES_MAX = 64 * 1024;
@@ -44,7 +44,7 @@ const NO_TEXT = { text: '', mentions: undefined, poll: undefined };
 type Body = Pick<ScreenMessage, 'blocks' | 'album' | 'poll'>;
 
 export function describeScreen(pool: PoolView, slots: Slots): Screen | undefined {
-  // No screen is stored in these cases, because the message field would have a different height.
+  // No snapshot is stored for a read-only pool or during an alarm, because the message field has another height then.
   if (!mayWrite(pool) || pool.alarm) return undefined;
   const entries = withAlbums(pool.entries);
   let spareBytes = pool.id === firstPoolId() ? PREVIEW_BYTES_MAX : 0;
@@ -61,8 +61,8 @@ export function describeScreen(pool: PoolView, slots: Slots): Screen | undefined
   const stop = entries.findLastIndex(withinLimits(isCertain));
   const unreadId = pool.entries.find(({ id }) => pool.unread > 0 && isUnread(pool, id))?.id;
   const firstUnread = pool.unread > 0 ? entries.findIndex((it) => hasPart(it, unreadId)) : Infinity;
-  // No rows are stored unless they include the first unread message, because the pool opens at that message and would
-  // replace any other rows.
+  // A pool opens at its first unread message. If the rows do not reach back that far, none are stored, because they
+  // would only flash up before the list jumps.
   const from = firstUnread > stop && isWritten(pool) ? stop + 1 : entries.length;
   const facts = rowFacts(pool);
   const rows = entries.slice(from).map((entry, offset): ScreenRow => {
@@ -129,7 +129,7 @@ function isPlain(entry: Message, { entries, ignored }: PoolView, slots: Slots): 
   );
 }
 
-/** Returns undefined if the body's height is not certain. */
+/** Returns undefined if the snapshot cannot draw the message's body at its real height. */
 function bodyOf(
   entry: Message,
   { members }: PoolView,

@@ -88,8 +88,8 @@ export type PageState =
 const panes = new LoadedOnUse<FunctionComponent>(async () => (await import('./home.tsx')).SignedIn);
 
 /**
- * Loads the code and font of the signed-in panes while the engine is still reading its store. A first visit skips this,
- * because only a browser in which somebody has signed in has the service worker.
+ * Loads the code and font of the signed-in panes while the engine is still reading its store. This is skipped without
+ * a service worker, whose absence means that nobody has signed in here yet.
  */
 export function loadPanesEarly(): void {
   if (!navigator.serviceWorker?.controller) return;
@@ -164,7 +164,7 @@ function Incomplete({ retry }: { readonly retry?: () => void }) {
 
 const LONG_MS = 8_000;
 
-/** Is shown while the app starts. At first only the logo from `tokens.css` is visible, and after LONG_MS a hint appears. */
+/** The startup screen: only the logo from `tokens.css` at first, and a hint after SLOW_START_MS. */
 function Opening() {
   const [long, setLong] = useState(false);
 

@@ -1,4 +1,5 @@
-// Reads a pool's draft for the stored screen, whose message field can only send a new message to the whole pool.
+// Reads a pool's draft for the snapshot that is shown at startup, whose message field can only send a new message to
+// the whole pool.
 
 import type { Id } from '@rockpool/client-core';
 import { keysIn, type PageStorage } from '../platform/adapters/borrowed-computer.ts';

@@ -23,7 +23,7 @@ import { type Screen, StoredScreen } from './stored-screen.tsx';
  * page never paints.
  */
 const PAINT_WAIT_MAX_MS = 300;
-/** The stored screen keeps covering the real panes for at most this long, while their message list does not yet match it. */
+/** The snapshot stays over the real panes for at most this long, while their message list is still incomplete. */
 const SETTLE_MAX_MS = 1_000;
 /** Selects everything that the app has rendered, except the hidden "opening" text and the notices. */
 const PAGE_CONTENT = '#root > :not(.visually-hidden, .notices)';
@@ -106,8 +106,8 @@ function showEnd(cover: HTMLElement): void {
   for (const [at, { style }] of rows.entries()) style.height = `${heights[at]}px`;
   list.scrollTop = list.scrollHeight;
   const unread = list.querySelector('.entry-unread');
-  // If the unread divider is above the visible area, the list is left empty. The real list will scroll to the divider,
-  // whose position then depends on the banners above the list.
+  // If the unread divider is above the visible area, no rows are shown. The real list will scroll up to the divider, to
+  // a position that cannot be predicted, because it depends on the banners above the list.
   if (unread && unread.getBoundingClientRect().top < list.getBoundingClientRect().top)
     list.replaceChildren();
 }

@@ -1,4 +1,4 @@
-// Starts the page as the window for the agent's first start, when no engine is running yet.
+// Starts the page as the desktop app's setup screen, which `rockpool open` shows before an agent exists.
 
 import type { EngineClient } from '@rockpool/client-core/remote';
 import type { FirstStartStep } from '@rockpool/client-core/window';

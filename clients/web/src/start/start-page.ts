@@ -58,14 +58,14 @@ async function startTab(show: (state: PageState) => void): Promise<void> {
     locks: navigator.locks,
     build: pageBuild(),
     loadedMs: performance.timeOrigin,
-    // An engine reads a secret link only when it starts, so a tab with such a link takes over the engine.
+    // The engine reads a secret link, such as an invite, only at its start. So a tab with one restarts the engine here.
     takesOver: isSecretLink(location.hash),
     isVisible: () => document.visibilityState === 'visible',
     failure: () => ({ ok: false, error: ownError(t, 'interrupted') }),
     start: (stayAlone) =>
       startStored(page.storageWarnings, (screen) => {
-        // This tab does not share its engine, because only the tab in which the person has unlocked the data may show
-        // it.
+        // This callback runs if the passkey lock is on. Only the tab that the person unlocks may show the data, so it
+        // does not share its engine.
         stayAlone();
         show({ kind: 'opening', screen });
       }),

@@ -30,8 +30,8 @@ const POLL_MS = 100;
   const database = await openDatabase();
   try {
     if (await database.run((open) => open.get('rows', LOCK_ROW))) return 'impossible';
-    // The lock is stolen, because a frozen page would never release it. Like any tab, that page can no longer write
-    // once the store has a new owner.
+    // The Web Lock is stolen, because a frozen page would never release it. That is safe: the store refuses the page's
+    // writes once this worker has become its owner.
     return await navigator.locks.request(ENGINE_LOCK, { steal: true }, async () => {
       const rockpool = createRockpool(await senderPlatform(database));
       return untilSent(rockpool, signal).finally(() => rockpool.stop());
@@ -50,7 +50,8 @@ async function untilSent(rockpool: Rockpool, signal: AbortSignal): Promise<Sende
   while (!signal.aborted) {
     const { stage } = rockpool.view();
     if (stage === 'signedOut' || stage === 'blocked') return 'impossible';
-    // The pool is kept open, because the call may be in the mailbox, which only an open pool reads.
+    // To decline a call from its notification, the engine needs the call's record. That may still be in the mailbox,
+    // which a sleeping pool does not read.
     const calledIn = (await changeState((state) => state))?.answered?.poolId;
     if (calledIn !== undefined) rockpool.keepAwake(calledIn);
     const isSent = stage === 'signedIn' && rockpool.hasUnsent() === false;

@@ -115,7 +115,7 @@ async function keepLanguage(storage: PageStorage): Promise<void> {
 
 /**
  * Opens the link that was given to `rockpool open`. Links in messages also open in this window if they lead to an
- * invite or a place on these servers.
+ * invite, a pool or a message on these servers.
  */
 function followLinks(api: WindowRockpool, { fragment }: Welcome): void {
   if (fragment?.startsWith('/')) places.replace(placeOf(`#${fragment}`));

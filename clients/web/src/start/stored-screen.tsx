@@ -15,10 +15,7 @@ import { IconButton } from '../ui/button.tsx';
 import { WIDE_SCREEN } from '../ui/use-screen.ts';
 import './stored-screen.css';
 
-/**
- * A stored screen contains finished text instead of timestamps and text ids, because formatting would take longer than
- * drawing.
- */
+/** The snapshot holds texts that are already formatted and translated, because that work takes longer than drawing. */
 export interface Screen {
   readonly userId: Id;
   readonly language: string;

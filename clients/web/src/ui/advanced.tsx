@@ -5,7 +5,7 @@ import { t } from './texts.ts';
 import './advanced.css';
 
 export function Advanced(props: {
-  /** Set this if one of the settings is in effect and may have something to report. */
+  /** Set this if one of the settings needs the person's attention, such as a limit that has been reached. */
   readonly startsOpen?: boolean;
   readonly children: ReactNode;
 }) {

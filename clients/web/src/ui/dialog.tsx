@@ -44,7 +44,7 @@ export function Dialog(props: {
     dialog.querySelector('h2')?.focus();
     focusFirst(dialog);
   }, []);
-  // The browser restores the focus only if a dialog is closed before it is removed. Going back removes the dialog
+  // The browser restores the focus only if a dialog is closed before it is removed. The Back button unmounts the dialog
   // without closing it, so it is closed here.
   useLayoutEffect(() => {
     const dialog = element.current;

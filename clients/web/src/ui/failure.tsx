@@ -15,7 +15,7 @@ import { isUnexplained } from './own-error.ts';
 import { t } from './texts.ts';
 import './failure.css';
 
-/** Shows an error and its remedy. Screen readers announce both at once. */
+/** Shows an error and what to do about it. Screen readers announce it immediately. */
 export function Failure({ error }: { readonly error: Omit<ActionError, 'code'> }) {
   return (
     <>

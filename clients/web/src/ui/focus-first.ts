@@ -1,6 +1,6 @@
-// Sets the initial focus in a dialog or step.
+// Sets the initial focus in a dialog, or in one of its screens.
 
-/** Focuses the main element of a dialog or step, rather than the buttons and switches around it. */
+/** Focuses the first `data-first` element, input or primary button, skipping switches and other buttons. */
 export function focusFirst(container: HTMLElement): void {
   container
     .querySelector<HTMLElement>(

@@ -1,4 +1,4 @@
-// Provides components of the first screen that are shown to people both with and without an account.
+// The components for joining a pool that are shown to people both with and without an account.
 
 import { DISPLAY_NAME_BYTES_MAX } from '@rockpool/protocol';
 import { TextField } from './field.tsx';

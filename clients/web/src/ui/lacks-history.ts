@@ -18,8 +18,8 @@ export function lacksHistory({ entries, members, hasInventedName, rules }: PoolV
 }
 
 /**
- * Returns true if the pool is older than any mail that this device could have downloaded, and this device has no
- * message from that earlier period.
+ * Returns true if the pool's early messages seem to be missing: they had already expired in the mailbox when this
+ * device was added, and the device has no message from that time.
  */
 export function lacksEarlier(pool: PoolView, me: Me | undefined): boolean {
   const addedMs = me?.devices.find(({ deviceId }) => deviceId === me.deviceId)?.addedMs ?? 0;

@@ -13,8 +13,8 @@ import './notices.css';
 const FOR_ADMINS = ['nodeStopped', 'nodeBack', 'tooFewNodes'];
 
 /**
- * Returns the text to show instead of blaming the servers if this device has no network. Returns undefined on
- * localhost, because a local server needs no network.
+ * If this device has no network, returns a text that says so, to show instead of "servers unreachable". Returns
+ * undefined on localhost, because a local server needs no network.
  */
 export function offlineInWords(): string | undefined {
   return navigator.onLine || isOnLocalhost() ? undefined : t('offline');

@@ -7,8 +7,8 @@ import { t } from './texts.ts';
 import './operator.css';
 
 /**
- * Shows the operator's contact after a sentence that refers people to the operator. If `after` is given, the contact is
- * shown only if that English text mentions whoever runs the servers.
+ * Appends the operator's contact details to a sentence. If `after` has that sentence in English, they are shown only if
+ * it tells people to ask whoever runs the servers.
  */
 export function OperatorContact({ after }: { readonly after?: string }) {
   // There may be no engine yet, because a failure during start-up is shown before the engine exists.

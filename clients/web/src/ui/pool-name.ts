@@ -6,7 +6,7 @@ import { shownName } from './distinct-name.ts';
 import { lacksHistory } from './lacks-history.ts';
 import { t } from './texts.ts';
 
-/** The engine names "My devices", which is the pool whose id equals its member's user id. People name all other pools. */
+/** "My devices" is the pool whose id equals its member's user id. Its name comes from the engine, and is translated. */
 export function poolName(pool: PoolView): string {
   if (pool.members[0]?.userId === pool.id) return fromEngine(pool, 'name');
   if (pool.chat !== undefined) return shownName(pool.chat.partner);

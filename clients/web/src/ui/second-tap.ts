@@ -9,7 +9,7 @@ const CONTROLS = 'button, a, input, label, summary';
 export interface Tap {
   /** The control is undefined if the tap hit no control. */
   readonly control: object | undefined;
-  /** The control's label and text. React may reuse an element for another purpose, which shows as a changed name. */
+  /** The control's label and text. They are compared too, because React may reuse one element for another control. */
   readonly name: string;
   readonly x: number;
   readonly y: number;

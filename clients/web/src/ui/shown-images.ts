@@ -16,12 +16,12 @@ const PREVIEW_BYTES_MAX = 10 * 1024 * 1024;
 export const IMAGE_PIXELS_MAX = 65_000_000;
 const SIDE_PIXELS_MAX = 30_000;
 
-/** An image with extremely large dimensions counts as `unreadable`, because browsers report it that way. */
+/** An image so large that the browser refuses to load it is reported as `unreadable`, not as `tooManyPixels`. */
 export type ImageFault = 'tooManyPixels' | 'unreadable';
 
 /**
- * Returns the image's dimensions, or undefined if the image is unreadable. A browser reads only the header of an image
- * that is not drawn.
+ * Returns the image's dimensions, or undefined if it is unreadable. This is safe for huge images, because a browser
+ * reads only the header until the image is drawn.
  */
 export async function imageSize(blob: Blob) {
   const image = new Image();

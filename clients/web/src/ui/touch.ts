@@ -7,8 +7,8 @@ export function isTouchScreen(): boolean {
 
 /**
  * Tells the browser that the page handles this touch drag, until the last finger is lifted. `touch-action` is not
- * enough: after a fast drag, Chromium still runs an invisible fling for over a second, and drops the tap that stops the
- * fling.
+ * enough: after a fast drag, Chromium still runs invisible momentum scrolling (a "fling") for over a second, and the
+ * next tap only stops it instead of clicking.
  */
 export function claimDrag({ pointerType }: { readonly pointerType: string }): void {
   if (pointerType !== 'touch') return;

@@ -1,4 +1,4 @@
-// Tells people that a model has translated the texts that they read.
+// Tells people that the page's texts were translated by a language model.
 
 import { ENGLISH, language } from '../platform/language/language.ts';
 import { t } from './texts.ts';

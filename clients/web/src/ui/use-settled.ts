@@ -2,7 +2,7 @@
 
 import { useEffect, useState } from 'react';
 
-/** This delay is long enough for online devices to finish their automatic work. */
+/** This is longer than connected devices usually need to deliver a message or to sync. */
 const SETTLED_MS = 2_000;
 
 /**

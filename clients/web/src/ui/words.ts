@@ -72,7 +72,7 @@ const dateAndYearFormat = formatter(
   (locale, style: DateStyle) =>
     new Intl.DateTimeFormat(locale, { ...DATE_STYLES[style], year: 'numeric' }),
 );
-/** Dates further away than this show their year, because readers assume that a date without a year is the nearest such date. */
+/** A date over half a year away shows its year, because readers would otherwise assume the wrong one. */
 const WITHOUT_YEAR_MS = 182 * 24 * 3600 * 1000;
 
 export function dateInWords(timeMs: number, style: DateStyle, nowMs = Date.now()): string {

@@ -19,7 +19,7 @@ import { PhoneAddress } from './phone-address.tsx';
 import { t } from './texts.ts';
 import './pairing.css';
 
-/** After these errors the same code may still work; after others a new code is needed. */
+/** After these errors the same pairing code may still work. After any other error, a new code is needed. */
 const SAME_CODE: readonly ActionError['code'][] = ['LINK_UNKNOWN', 'LINK_BUSY', 'OFFLINE'];
 
 interface Props {
@@ -68,7 +68,7 @@ export function AddDevice(props: Props) {
   );
 }
 
-/** Asks before continuing, because the link may come from somebody else. */
+/** Asks before pairing with the device of a scanned link, because somebody else may have sent that link. */
 function Scanned(props: {
   readonly error: ActionError | undefined;
   readonly onGo: () => void;
@@ -105,8 +105,8 @@ function Waiting(props: { readonly words: string; readonly onCancel?: () => void
 }
 
 /**
- * Reports success, and offers to create a paper key. The offer is made on this device, which probably has the passkey;
- * a newly paired device has none, and an agent never will.
+ * Reports success, and offers to create a paper key. That needs a passkey, which this device probably has. The newly
+ * paired device has none, and if it is an agent it never will.
  */
 function Added({ onEnd, onCreatePaperKey }: Props) {
   const { me } = useView();

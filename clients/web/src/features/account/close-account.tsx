@@ -23,7 +23,7 @@ export function CloseAccount({ onCancel }: { readonly onCancel: () => void }) {
   const orphaned = pools.filter(isOnlyOwner).map(({ name }) => name);
   const onClosed = async () => {
     forgetPasskeys(me?.passkeys ?? []);
-    // If deleting fails, the page shows the closed account, with a way to try again.
+    // If deleting the stored data fails, the reloaded page says that the account is closed and offers to try again.
     const ended = await startAnew(true).catch(logged('The stored data was not deleted.'));
     if (ended !== 'reloading') location.reload();
   };

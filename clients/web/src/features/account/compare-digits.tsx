@@ -75,7 +75,10 @@ function NewDevice({ device }: { readonly device: NewDeviceView }) {
 /** Matches the loopback address of a device on the node's own machine. An IPv6 address may be given as only its /64 prefix. */
 const LOOPBACK = /^(127\.|::1$|0:0:0:0::\/64$)/;
 
-/** Neither button has the focus, and the one that confirms is disabled at first, so that neither Enter nor a second click on the previous screen's button can confirm. */
+/**
+ * Neither button has the focus, and the confirm button is disabled at first. Otherwise an Enter or a double click that
+ * was meant for the previous screen could confirm the digits.
+ */
 function Answers({ onAnswer }: { readonly onAnswer: (isSame: boolean) => void }) {
   const [canConfirm, setCanConfirm] = useState(false);
   useEffect(() => {

@@ -67,7 +67,7 @@ function ShownPaperKey(props: Props & { readonly code: string }) {
   const { rockpool } = useServices();
   const { code, add = rockpool.addPaperKey, onAdded } = props;
   const { busy, change, outcome } = useAccountChange();
-  // The initial value is kept, because the view already has the new paper key while the passkey prompt is still open.
+  // Later changes of the prop are ignored, because the view has the new paper key before the passkey prompt has closed.
   const [isReplacing] = useState(props.isReplacing);
   const [copied, setCopied] = useState<boolean>();
   const confirm = () => change((former) => add(code, former), onAdded);

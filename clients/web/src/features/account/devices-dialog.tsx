@@ -196,7 +196,6 @@ export function AccountId({ id }: { readonly id: string }) {
   );
 }
 
-/** One of the account's devices in the list. */
 export function OwnDevice(props: {
   readonly device: OwnDeviceView;
   /** All devices of the account. */

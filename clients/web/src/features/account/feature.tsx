@@ -57,7 +57,7 @@ export const account: Feature = {
   pageParts: [DevicesFromLink],
 };
 
-/** Opens the devices dialog at the removal of the device that the URL names, or else at the list. */
+/** Opens the devices dialog. If the URL names a device, the dialog starts with the step that removes that device. */
 function DevicesAtAddress({ id, onClose }: DialogProps) {
   const device = listedDevices(useView().me).find(({ deviceId }) => deviceId === id);
   const ofOther: DevicesStep =

@@ -15,8 +15,8 @@ export function forgetPasskeys(passkeys: readonly PasskeyView[]): void {
 }
 
 /**
- * Returns whether another browser of the account might be locked with a passkey, and so need that passkey to unlock. A
- * page knows only its own browser's lock.
+ * Returns whether the account has another browser, whose stored data might be locked with a passkey. Forgetting that
+ * passkey would make the data unreadable, and a page cannot see whether another browser is locked.
  */
 export function mayLockOtherBrowser({ devices }: Me, removedIds: readonly Id[] = []): boolean {
   return devices.some(({ deviceId, kind, isThis, isTemporary }) => {

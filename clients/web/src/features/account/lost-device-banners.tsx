@@ -1,5 +1,5 @@
-// The banners that ask about devices that may be lost, and that suggest a second passkey or a paper key with which to
-// remove a lost device.
+// Two banners: one asks whether a device is lost. The other suggests a second passkey or a paper key, with which the
+// person could still remove a lost device.
 
 import type { Me, OwnDeviceView } from '@rockpool/client-core';
 import { X } from 'lucide-react';
@@ -23,7 +23,7 @@ const t = texts('account-bars', english);
 
 export function LostDeviceBanners() {
   const { me } = useView();
-  // Passkeys do not work at the address for phones, so none of the banners' actions would work there.
+  // The banners' actions need passkeys, which do not work at the local IP address that phones use.
   if (me === undefined || me.temporaryUntilMs !== undefined || isAtPhoneAddress()) return null;
   return (
     <>
@@ -125,8 +125,8 @@ function SecondWayOffer({ me }: { readonly me: Me }) {
 }
 
 /**
- * Shows a warning below a device that has long been silent. `offersRemoval` adds a button, for lists that have no
- * remove button of their own.
+ * Shows a warning below a device that has not been online for a long time. `offersRemoval` adds a button, for lists
+ * that have no remove button of their own.
  */
 export function SilenceMark(props: {
   readonly device: OwnDeviceView;

@@ -6,11 +6,11 @@ import type { PageStorage } from '../../platform/adapters/borrowed-computer.ts';
 const DAY_MS = 24 * 3600 * 1000;
 const SILENT_AFTER_MS = 90 * DAY_MS;
 /**
- * After this device has itself been offline for long, all other devices seem silent. They get this long to connect
- * before the person is asked.
+ * When this device has itself been offline for a long time, all other devices look lost. They get this long to connect
+ * before the person is asked about them.
  */
 const SHOW_UP_MS = 7 * DAY_MS;
-/** If the person says that they still have a silent device, the question is not repeated for this long. */
+/** If the person answers that they still have a long-offline device, they are not asked again for this long. */
 const KEPT_MS = 365 * DAY_MS;
 /** For this long after it was added, a new phone asks whether it replaces the previous phone. */
 const NEW_PHONE_MS = 30 * DAY_MS;
@@ -33,14 +33,14 @@ export interface LostQuestion {
 }
 
 /**
- * Returns true if a single passkey is the only way into the account. An account with a paper key needs no second way,
- * because paper is not lost together with a device.
+ * Returns true if a single passkey is the only way to sign in. A paper key is enough even without a passkey, because
+ * paper is not lost together with a device.
  */
 export function lacksSecondWay({ passkeys, paperKeyMs }: Me): boolean {
   return passkeys.length === 1 && paperKeyMs === undefined;
 }
 
-/** Returns when a silent device was last heard from, or undefined if the device is not silent. */
+/** Returns when a device was last seen if it is silent, that is, unseen for `SILENT_AFTER_MS`. Otherwise undefined. */
 export function silentSinceMs(me: Me, device: OwnDeviceView, nowMs: number): number | undefined {
   if (device.online || device.isTemporary) return undefined;
   // If this device has never seen the other device, the silence counts at most from when this device was added.
@@ -48,7 +48,7 @@ export function silentSinceMs(me: Me, device: OwnDeviceView, nowMs: number): num
   return nowMs - heardMs >= SILENT_AFTER_MS ? heardMs : undefined;
 }
 
-/** Returns the rows to store for the devices whose silence this browser notices for the first time. */
+/** For each device that is first noticed to be silent, returns a row to store that says when to ask about it. */
 export function newlySilent(me: Me, remembered: Remembered, nowMs: number): Rows {
   return silentDevices(me, remembered, nowMs)
     .filter(({ askAfterMs }) => askAfterMs === undefined)
@@ -63,8 +63,8 @@ export function lostQuestion(
   const keep = (device: OwnDeviceView) => [askAfterKey(device), String(nowMs + KEPT_MS)] as const;
   const former = formerPhone(me, nowMs);
   if (former !== undefined && remembered.getItem(keptKey(former)) === null) {
-    // A phone that is in use today may still be lost later, so the next question is postponed only for a phone that is
-    // already silent.
+    // The answer "I still have it" also postpones the question about silence, but only if the old phone is already
+    // silent. A phone that is in use today may still be lost later.
     const silent = silentSinceMs(me, former, nowMs) === undefined ? [] : [keep(former)];
     return { reason: 'replaced', devices: [former], kept: [[keptKey(former), '1'], ...silent] };
   }

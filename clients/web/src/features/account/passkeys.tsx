@@ -14,7 +14,6 @@ import { forgetPasskeys, mayLockOtherBrowser } from './forget-passkeys.ts';
 import { t } from './texts.ts';
 import { type AccountChanges, useAccountChange } from './use-account-change.tsx';
 
-/** Lists the account's passkeys, with which the person can always sign in again. */
 function Passkeys(props: Pick<AccountChanges, 'busy' | 'run' | 'change'> & { readonly me: Me }) {
   const { me, busy, run, change } = props;
   const { rockpool, lock } = useServices();

@@ -26,8 +26,8 @@ export function RemoveDevice(props: {
   const { busy, run, change, changeByPaper, outcome } = useAccountChange();
   const passkey = me?.passkeys.find(({ passkeyId }) => passkeyId === device.passkeyId);
   const isOnlyPasskey = me?.passkeys.length === 1 && !me.isPaperKeyEnough;
-  // If this device signed in with the same passkey, that passkey exists outside the lost device too.
-  // An expired device may also have signed in again, and be any of the others.
+  // The passkey is not preselected for removal if it may be in use elsewhere. That is so if this device signed in with
+  // it, or if the lost device has expired and may be listed again, under a newer sign-in with the same passkey.
   const isShared = me?.devices.some(
     (it) => (it.isThis || device.isExpired) && it.passkeyId === device.passkeyId,
   );

@@ -1,5 +1,5 @@
-// Remembers up to which time the uses of the paper key were the person's own. The time is not synced, because a thief's
-// device could write anything that devices share.
+// Remembers the time of the last paper key use that the person has confirmed as their own. The time is not synced
+// between devices, because a thief's device could then hide the warning.
 
 import type { Me } from '@rockpool/client-core';
 import { useSyncExternalStore } from 'react';
@@ -8,7 +8,7 @@ import { keepIfPossible, pageStorage } from '../../platform/adapters/borrowed-co
 const SEEN_KEY = 'rockpool-paper-key-use-seen';
 
 const listeners = new Set<() => void>();
-/** This copy in memory serves browsers that cannot store the time. */
+/** A fallback for browsers that cannot store the time. */
 let seenHereMs = 0;
 
 const seenMs = () => Math.max(seenHereMs, Number(pageStorage().getItem(SEEN_KEY) ?? 0));

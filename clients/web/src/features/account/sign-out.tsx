@@ -64,7 +64,7 @@ export function SignOut({ onCancel }: { readonly onCancel: () => void }) {
   );
 }
 
-/** Shown after an offline sign-out. The page that clears the browser's own copies could not be loaded from the server. */
+/** Shown after an offline sign-out, when the server's page that clears the browser's caches could not be loaded. */
 function SignedOutOffline() {
   // The engine has stopped, so the page is reloaded when the dialog closes.
   useEffect(() => () => location.reload(), []);

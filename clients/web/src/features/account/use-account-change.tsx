@@ -1,4 +1,4 @@
-// A hook that runs changes to the account and has a passkey or the paper key confirm them.
+// A hook for changes to the account, which the person confirms with a passkey or with the paper key.
 
 import type { ActionError, ActionResult } from '@rockpool/client-core';
 import { useState } from 'react';

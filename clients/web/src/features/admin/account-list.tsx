@@ -17,8 +17,8 @@ const ID_BEGINNING = /^[0-9a-f]{0,16}$/;
 const LABELS_SHOWN_MAX = 20;
 
 /**
- * Returns a name for each known account id: this person's label or, without a label, the account's name in one of this
- * person's pools.
+ * Returns names by account id. A name is the label that this administrator gave the account or, failing that, the
+ * account's name in a pool that both are in.
  */
 function useNames(): Readonly<Record<string, string>> {
   const { rockpool } = useServices();

@@ -17,8 +17,8 @@ export const NODE_TONES = {
 } as const satisfies Record<NodeLine['state'], string>;
 
 /**
- * Capitalises the words and adds a full stop. The pattern skips U+2066, with which an English text begins in a
- * right-to-left page.
+ * Capitalises the first letter and adds a full stop. The pattern skips a leading U+2066 (left-to-right isolate), which
+ * precedes English texts on a right-to-left page.
  */
 export function sentence(words: string): string {
   return `${words.replace(/^\u2066?./u, (start) => start.toUpperCase())}.`;

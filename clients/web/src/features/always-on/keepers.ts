@@ -6,7 +6,7 @@ import { useServices } from '../../platform/services.ts';
 import { listInWords } from '../../ui/words.ts';
 import { t } from './texts.ts';
 
-/** Returns a text that says whose always-on devices are online in a pool and what that means, or undefined if none is online. */
+/** Returns a sentence about whose always-on devices are online in a pool, or undefined if none is. */
 export function alwaysOnInWords(
   members: readonly Pick<MemberView, 'name' | 'isMe' | 'devices'>[],
 ): string | undefined {

@@ -17,7 +17,7 @@ import { checkOrigin } from './check-origin.ts';
 import { t } from './texts.ts';
 import './apps.css';
 
-/** `signIn` is the page for somebody who is signed out. */
+/** `signIn` is the sign-in screen, which is shown if a signed-out person chooses to sign in. */
 export function Approval({ signIn }: { readonly signIn: ReactNode }) {
   const { stage } = useView();
   const [fragment] = useState(() => location.hash.slice(1));

@@ -1,5 +1,5 @@
-// [APP-32] Checks that the servers allow an app's origin. A pass for any other origin would give no access, but would
-// still reveal the member's name to that origin.
+// [APP-32] Checks that the servers allow an app's origin before the app gets its pass (its access token). An origin
+// that is not allowed could not use the pass, but would still learn the member's name from it.
 
 import type { ActionError } from '@rockpool/client-core';
 import { APP_ORIGIN_PATH } from '@rockpool/protocol/app';

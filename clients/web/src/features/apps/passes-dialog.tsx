@@ -1,4 +1,4 @@
-// The dialog that lists the passes given to other apps, and ends them.
+// The dialog that lists and revokes the passes (access tokens) that this device has given to other apps.
 
 import type { AppPassView } from '@rockpool/client-core';
 import { useId, useRef, useState } from 'react';
@@ -18,7 +18,7 @@ export function PassesDialog({ onClose }: { readonly onClose: () => void }) {
   const [hasEnded, setEnded] = useState(false);
   const onEnded = () => {
     setEnded(true);
-    // The focused button has disappeared with its pass, so the focus moves to the status line.
+    // The focused button has disappeared with its row, so the focus moves to the status line.
     status.current?.focus();
   };
   return (

@@ -1,4 +1,4 @@
-// The translated texts about other apps and their passes.
+// The translated texts about giving other apps access to a pool.
 
 import english from '../../../messages/en/apps.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';

@@ -6,7 +6,6 @@ import { texts } from '../../platform/language/texts.ts';
 
 const t = texts('archive', english);
 
-/** Says what an import has added, and what it refused and why. */
 export function importInWords(report: ImportReport): string {
   const { messages, files, present, refusedMessages, refusedFiles } = report;
   const { foreignPools, newerPools = 0 } = report;

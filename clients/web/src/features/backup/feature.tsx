@@ -1,4 +1,4 @@
-// The feature that reports errors of a pool's backup. While the backup is being read, the pool's header says so.
+// The feature that reports errors of a pool's backup, and shows in the pool's header when the backup is downloading.
 
 import type { PoolView } from '@rockpool/client-core';
 import { Archive } from 'lucide-react';

@@ -1,4 +1,4 @@
-// Tells the file cards, and the warnings about deleting last copies, which files the backup has.
+// Finds out which files the pool backup has, for the file cards and for the warning before a last copy is deleted.
 
 import type { FileEntry, Id, PoolView } from '@rockpool/client-core';
 import { useEffect, useSyncExternalStore } from 'react';
@@ -6,8 +6,8 @@ import { useServices } from '../../platform/services.ts';
 import { t } from './texts.ts';
 
 /**
- * Requests a displayed file from the backup if the file would be downloaded automatically from a device, because old
- * files come from the backup only on request. Returns a hint if this device lacks the file and the backup has it.
+ * Starts downloading a displayed file from the backup, if the file qualifies for automatic download. The engine fetches
+ * old files from the backup only when asked. Returns a hint if this device lacks the file and the backup has it.
  */
 export function useFileFromBackup(poolId: Id, { id, transfer }: FileEntry): string | undefined {
   const { rockpool } = useServices();
@@ -39,8 +39,8 @@ export function backupOfCopies(
 }
 
 /**
- * Like `backupOfCopies`, for all files of these pools. A sleeping pool does not report which files its backup lists, so
- * its files count as unlisted.
+ * Like `filesBackupInWords`, for all files of these pools. A sleeping pool does not report which files its backup
+ * lists, so its files count as unlisted.
  */
 export function backupOfPools(pools: readonly (PoolView | undefined)[]): string {
   const idsOf = (pool: PoolView | undefined) =>

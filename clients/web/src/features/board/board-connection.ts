@@ -1,5 +1,5 @@
-// Connects the shapes on the screen with the engine: reads and stores updates, and exchanges pointers and previews. The
-// board is opened again when the engine asks for that, or when the engine has moved to another tab.
+// Connects the whiteboard on the screen with the engine: reads and stores updates, and exchanges pointer positions and
+// previews of unfinished changes. Reopens the board when the engine asks for that or has moved to another tab.
 
 import type {
   ActionError,
@@ -33,7 +33,7 @@ const SHOW_PAUSE_MS = 40;
 const CHECK_MS = 2_000;
 /** A finished change is still sent as a preview for this long, so that other members see the change until its record arrives. */
 const LINGER_MS = 1_000;
-/** A change of more keys than this is not sent as a preview. */
+/** A change to more shape fields than this is not sent to other members as a preview. */
 export const PREVIEW_KEYS_MAX = 200;
 
 export interface ConnectionState {
@@ -117,7 +117,7 @@ export class BoardConnection {
     return stored.ok;
   }
 
-  /** `activity` is called only when it is time to send, because the pointer moves more often than its position is sent. */
+  /** Shares this person's pointer and preview. Sending is throttled, and `activity` is called only for each send. */
   show(activity: () => Activity): void {
     this.#activity = activity;
     if (this.#isShowDue || this.#board === undefined) return;
@@ -186,8 +186,8 @@ export class BoardConnection {
       },
       onClosed: (why) => {
         if (!isCurrent()) return;
-        // An outdated board needs nothing here: the next `#show` opens it again, and the delay until then lets further
-        // changes arrive.
+        // If the board was closed as outdated, the next `#sendActivity` reopens it. The delay until then lets more
+        // changes arrive first.
         if (why !== 'failed') return;
         this.close();
         this.#set({ error: ownError(t, 'unread') });

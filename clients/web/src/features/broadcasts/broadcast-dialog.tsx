@@ -147,8 +147,8 @@ function Fields({ form, change }: { readonly form: Form; change(part: Partial<Fo
 }
 
 /**
- * The preview starts only on request, because a URL can open this dialog, and because the person may want to broadcast
- * a file.
+ * The preview waits for a click. Otherwise a link to this dialog could turn on the microphone, and the microphone would
+ * also turn on for somebody who wants to broadcast a file.
  */
 function Preview({ kind, capture }: Form) {
   const { tracks } = useObservable(capture.state);

@@ -42,8 +42,8 @@ const LONG_WAIT_SECONDS = 8;
 export function BroadcastPanels() {
   const [sent, heard] = [useObservable(sending), useObservable(listening)];
   const [{ pools }, { runsEngine }] = [useView(), useServices()];
-  // This tab warns before closing if it runs the engine, because a broadcast from another tab would end with the
-  // engine.
+  // The tab that runs the engine warns before it is closed while this device broadcasts. Closing it would end the
+  // broadcast, even if another tab is sending it.
   useLeaveGuard(runsEngine && pools.some((pool) => pool.broadcasts?.some(({ isHere }) => isHere)));
   // This component unmounts when the person signs out. Sending and listening then end.
   useEffect(
@@ -216,7 +216,7 @@ function noteOf(heard: ListeningState, isAnnounced: boolean): string {
   if (state === 'playing' && missing) return t(`missing.${missing}`);
   if (state === 'playing' && heard.isPaused) return silenceInWords('paused');
   if (state === 'playing') return heard.isSilent ? silenceInWords('sender') : '';
-  // A device can listen in only one tab, so the engine ends the listening of one tab when another begins.
+  // Listening has ended although the broadcast goes on, so another tab has taken over: a device listens in only one.
   if (state === 'ended' && isAnnounced) return t('state.elsewhere');
   const isLong = state === 'seeking' && waitedSeconds >= LONG_WAIT_SECONDS;
   return t(isLong ? 'state.noPlace' : `state.${state}`);

@@ -129,8 +129,8 @@ export class Encoder {
 }
 
 /**
- * The announced size of the video does not change when a window is resized or a phone is turned, so the picture gets
- * black borders.
+ * Fits the picture into the canvas, with black borders if needed. A broadcast keeps its video size even if the shared
+ * window is resized or the phone is rotated.
  */
 function draw(element: HTMLVideoElement, canvas: HTMLCanvasElement): void {
   const { width, height } = canvas;

@@ -43,7 +43,7 @@ function broadcastChoice({ pool }: PoolProps): Choice | undefined {
   };
 }
 
-/** Says that this device broadcasts from another tab, which no panel of this page shows. */
+/** Says that another tab of this device is broadcasting, because only that tab shows the broadcast's panel. */
 function OwnBroadcastBar({ pool }: { readonly pool: PoolView }) {
   const isElsewhere = useObservable(sending)?.choice.poolId !== pool.id && isSource(pool);
   // `isElsewhere` is also true for a moment while this page starts or ends a broadcast.

@@ -54,7 +54,7 @@ export function sensorsOf(kind: InputKind): readonly Sensor[] {
   return kind === 'camera' ? ['camera', 'microphone'] : ['microphone'];
 }
 
-/** Turns on the sources that the broadcast needs and that are still off. Call this function immediately after a click. */
+/** Turns on the microphone, and the camera or screen if `kind` needs it. Call this immediately after a click. */
 export async function captureFor(kind: CapturedKind, capture: Capture): Promise<void> {
   const { tracks } = capture.state.get();
   // The microphone is always included, because a person who shows something usually talks about it.

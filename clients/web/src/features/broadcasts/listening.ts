@@ -34,7 +34,7 @@ export interface ListeningState {
   readonly picturePercent: number;
   /** True if audio arrives, but has been only silence so far. */
   readonly isSilent?: boolean;
-  /** True if the source is connected but has nothing to send, as when OBS hangs. */
+  /** True if the broadcaster is connected but sends no media, for example because their streaming software hangs. */
   readonly isPaused?: boolean;
   /** The time from the arrival of a chunk until it is played. */
   readonly playoutMs: number;
@@ -51,7 +51,7 @@ const CANNOT_DECODE = ownError(t, 'cannotDecode');
  * is called again.
  */
 const ENGINE_SILENCE_MS = 4_000;
-/** The source counts as paused once everything has been played and the source has sent only empty packets for this long. */
+/** The broadcast counts as paused when the playout buffer has been empty for this long, although packets arrive. */
 const PAUSE_MS = 1_000;
 /** Opus is always decoded at this sample rate, whatever the rate of the original. */
 const OPUS_RATE = 48_000;
@@ -86,7 +86,7 @@ export class Listening {
   readonly #playout: Playout;
   readonly #meter = new PlayedMeter();
   readonly #loudness = new Loudness();
-  /** The first chunks wait here until the playout has settled. */
+  /** The first chunks wait here until `Playout` has measured when they are due. Undefined once playback has begun. */
   #buffered: MediaChunk[] | undefined = [];
   #lastDueMs = performance.now();
   #players: Partial<Record<MediaChunk['track'], Player | undefined>> = {};
@@ -146,8 +146,8 @@ export class Listening {
     });
     if (result.ok) this.#session = result.value;
     if (this.#isStopped) this.#endSession();
-    // After the engine has moved to another tab, it may not know of the broadcast yet, so a single refusal is not final
-    // on a repeated attempt.
+    // A failed first attempt is final. A later attempt may reach an engine that has just moved to another tab and does
+    // not know the broadcast yet, so it must fail twice in a row.
     else if (!result.ok && (attempt === 1 || this.#wasRefused)) this.#stop({ error: result.error });
     this.#wasRefused = !result.ok;
   }
@@ -227,7 +227,7 @@ export class Listening {
     this.state.change(last);
   }
 
-  /** The call rejects if the engine's tab has been closed. */
+  /** `stop` rejects if the engine's tab has been closed, which is only logged. */
   #endSession(): void {
     Promise.resolve(this.#session?.stop()).catch(
       logged('The engine did not hear that listening has ended.'),

@@ -1,10 +1,10 @@
 // Measures the loudness of a broadcast's audio, at its source and at a listener.
 
-/** Samples below this peak count as silence. Even a quiet room is louder, but a file whose audio cannot be decoded is not. */
+/** Audio below this peak counts as silence, as from a file whose audio cannot be decoded. A quiet room is louder. */
 const SILENCE_PEAK = 1e-5;
 /** Silence is reported only after this long, because a film may begin in silence, though seldom for longer. */
 const LEAD_IN_MS = 6_000;
-/** The meter shows this range below the loudest sound. */
+/** The level meter covers this many decibels below full scale. */
 const RANGE_DECIBELS = 60;
 
 export class Loudness {

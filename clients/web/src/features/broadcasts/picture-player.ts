@@ -5,11 +5,11 @@ import type { BroadcastTracks, MediaChunk } from '@rockpool/client-core';
 import { log } from '../../platform/log.ts';
 import { isSupported, type Player, type Timing } from './players.ts';
 
-/** A decoder has only a few frames to hand out, so at most this many are decoded ahead, and the other chunks wait undecoded. */
+/** At most this many frames are decoded ahead, because a decoder has only a few output buffers. */
 const DECODED_MAX = 4;
 /**
- * The limit on undecoded chunks is large enough for a film's buffer, plus the chunks since the last key frame, which a
- * new listener receives first.
+ * The limit on undecoded chunks. It has room for the long playout buffer of a film, plus the backlog since the last key
+ * frame that a new listener receives first.
  */
 const WAITING_MAX = 1_000;
 /** A frame that is shown later than this is out of sync with the audio. */
@@ -37,7 +37,7 @@ class PicturePlayer implements Player {
   #decoded: VideoFrame[] = [];
   #decoder: VideoDecoder | undefined;
   #timer: ReturnType<typeof setTimeout> | undefined;
-  /** True once a frame was on time. Late frames before that are the backlog with which a listener begins, and are not counted. */
+  /** True once a frame was on time. Earlier frames are a new listener's backlog, and do not count as dropped. */
   #hasCaughtUp = false;
 
   constructor(config: VideoDecoderConfig, canvas: HTMLCanvasElement, timing: Timing) {
@@ -104,9 +104,9 @@ class PicturePlayer implements Player {
   }
 
   /**
-   * H.264 in Annex B form (no decoder description) carries its aspect ratio in each key frame, so the ratio can change
-   * where two streams were joined. All other video uses the announced aspect ratio, because only the container may say
-   * that pixels are not square.
+   * Annex B H.264 (without a decoder description) states its aspect ratio in each key frame, and the ratio can change
+   * where two streams were joined. Other video is drawn with the ratio that the broadcast announced, because its frames
+   * may not say that their pixels are not square: only the container does.
    */
   #draw(frame: VideoFrame): void {
     const { width, height } = this.#canvas;

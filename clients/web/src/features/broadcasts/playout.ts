@@ -1,16 +1,16 @@
-// The jitter buffer's timing: each chunk is played a fixed delay after the fastest recent chunks would have arrived.
-// Every change of the delay is heard as a pause or a jump, so the delay starts long enough for the connection, and
-// changes rarely.
+// The timing of a broadcast's jitter buffer. A chunk is due at its timestamp, plus the shortest recent transit time,
+// plus a playout delay. Every change of that delay is heard as a pause or a jump, so it starts long enough for the
+// connection, and changes rarely.
 
 /** The default delay covers the pauses between packets and the jitter of a few hops. */
 export const PLAYOUT_MS = 250;
 /** On an unsteady connection the delay grows up to this limit. Audio that arrives even later is lost. */
 export const PLAYOUT_MAX_MS = 3_000;
-/** A film starts with this delay, which may grow to twice as much. */
+/** The initial delay for a film, where steady playback matters more than a short delay. It may grow to double. */
 export const FILM_PLAYOUT_MS = 3_000;
 /** Consecutive packet losses delay the audio by up to this many round trips, as the `live` benchmark shows. */
 const ROUND_TRIPS = 12;
-/** An increased delay shrinks again once no audio has needed it for this long. */
+/** An increased delay shrinks again once no audio has arrived late for this long. */
 const STEADY_MS = 60_000;
 /** The time that is reserved for decoding a chunk before it is played. */
 const MARGIN_MS = 50;
@@ -21,16 +21,13 @@ const WINDOW_MS = 2_000;
 export class Playout {
   readonly #maxMs: number;
   #usualMs: number;
-  /**
-   * The smallest difference between a chunk's arrival time and its timestamp, in the previous window and in the current
-   * window.
-   */
+  /** The shortest transit time (arrival time minus timestamp) in the previous and the current `WINDOW_MS`. */
   #leastMs: readonly [number, number] = [Number.POSITIVE_INFINITY, Number.POSITIVE_INFINITY];
   #windowMs = Number.NEGATIVE_INFINITY;
   /** The difference between the time at which a chunk is due and its timestamp. */
   #offsetMs = 0;
   #settledMs: number | undefined;
-  /** The greatest offset that late audio has needed, and when audio was last late. */
+  /** The `#offsetMs` that would have been enough for all recent late audio, and when audio was last late. */
   #late: { readonly offsetMs: number; readonly atMs: number } | undefined;
 
   constructor(isFilm = false) {
@@ -52,8 +49,8 @@ export class Playout {
   }
 
   /**
-   * Returns whether playback may begin. A listener may receive a backlog of old chunks first, and `dueMs` is too late
-   * until current chunks have arrived.
+   * Returns whether playback may begin. A new listener may first receive a backlog of old chunks, which look like a
+   * long transit time. Until current chunks have arrived, `dueMs` would return times that are too late.
    */
   isSettled(nowMs: number): boolean {
     return nowMs >= (this.#settledMs ?? Number.POSITIVE_INFINITY);

@@ -30,14 +30,14 @@ export interface SendingChoice extends InputChoice {
 
 export interface SendingState {
   readonly listeners: number;
-  /** The numbers of listeners that do not play all of the audio, and all of the video frames. */
+  /** How many listeners hear gaps in the audio, and how many miss video frames. */
   readonly withGaps?: number;
   readonly withFewerPictures?: number;
   /** True if the input has been only silence so far. */
   readonly isSilent?: boolean;
   readonly isMuted: boolean;
   readonly isReduced: boolean;
-  /** The browser has suspended the audio context, which sets the pace of both tracks. */
+  /** The browser has suspended the audio context. Video then stops too, because the audio is its clock. */
   readonly isSuspended?: boolean;
   /** The broadcast has ended although the person did not stop it. */
   readonly isBroken?: boolean;

@@ -9,9 +9,9 @@ import { isSupported, type Player, type Timing } from './players.ts';
 type Track = NonNullable<BroadcastTracks['audio']>;
 type Play = (buffer: AudioBuffer, timestampUs: number) => void;
 
-/** A decoder with more queued chunks than this is not keeping up. The limit is large enough for the whole buffer of a film. */
+/** A decoder with more queued chunks than this is not keeping up. Even a film's long playout buffer has fewer. */
 const QUEUED_CHUNKS_MAX = 400;
-/** A decoder that is this far behind is replaced. A smaller lag would have been absorbed by a longer playout delay. */
+/** A decoder that lags by this much is replaced. A smaller lag just makes the playout delay grow. */
 const BEHIND_MS = 500;
 /** Audio that is due within this time of the previous buffer's end is played directly after that buffer, without a gap. */
 const TOLERANCE_S = 0.1;
@@ -29,8 +29,8 @@ export async function soundPlayer(
   let endS = 0;
   const play: Play = (buffer, timestampUs) => {
     const [nowMs, nowS] = [performance.now(), context.currentTime];
-    // The playout also learns when decoding has finished, because a slow decoder makes audio late just as a slow
-    // connection does.
+    // The end of decoding is reported as another arrival, so that the playout delay grows for a slow decoder as it does
+    // for a slow connection.
     playout.onArrived(timestampUs, nowMs, true);
     const dueS = nowS + (playout.dueMs(timestampUs) - nowMs) / 1000;
     const isInSync = endS > nowS && Math.abs(endS - dueS) < TOLERANCE_S;

@@ -19,20 +19,20 @@ interface Block extends Size {
 }
 
 const GAP_PX = 8;
-/** The strip of small tiles gets at least this fraction of the area, and at least this width, which a name needs. */
+/** The strip of small tiles gets at least this fraction of the area, and is at least wide enough for a name. */
 const STRIP_SHARE = 0.2;
 const STRIP_WIDTH_PX = 120;
 /** A small tile has at most this fraction of the large tile's area. */
 const SMALL_SHARE = 0.4;
-/** The picture in the corner has the area of a square whose side is this fraction of the available area's shorter side. */
+/** The size of the small tile in the corner, if it is square, as a fraction of the layout's shorter side. */
 const CORNER_SHARE = 0.3;
 
 /** The aspect ratio of a large tile without a picture. A fixed ratio leaves space for the small tiles. */
 const AVATAR_SHAPE = 4 / 3;
 
 /**
- * Returns one box for each entry of `shapes`, in the same order. `large` is the index of the large tile; without it,
- * all tiles have the same height.
+ * Returns a box for each aspect ratio in `shapes`, in the same order. `large` is the index of the large tile; without
+ * it, all tiles have the same height.
  */
 export function arrange(
   area: Size,

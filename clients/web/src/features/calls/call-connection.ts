@@ -1,6 +1,6 @@
-// The WebRTC connection of a call to one other device. The connection has a media section for each slot from the start,
-// so turning a camera on needs no negotiation. Only one side makes offers, so offers never collide; the other side
-// requests an offer until it is connected. A lost signal only costs a new offer, which restarts ICE.
+// A call's WebRTC connection to one other device. It has media sections for the microphone, the camera and the screen
+// from the start, so turning one on needs no negotiation. Only one side makes offers, so offers never collide; the
+// other side asks for an offer until it is connected. If a signal is lost, a new offer restarts ICE.
 
 import { SerialQueue } from '@rockpool/async/serial-queue';
 import type { CallSignal, IcePaths } from '@rockpool/client-core';
@@ -28,7 +28,7 @@ export interface PeerDeps {
 /** How often `check` is to be called. */
 export const CHECK_MS = 250;
 const REQUEST_PAUSE_MS = 500;
-/** An unanswered offer is replaced after this time. The time doubles if the answer then arrives after all. */
+/** A new SDP offer is sent if the peer has not answered within this time. The time doubles after a late answer. */
 const ANSWER_WAIT_MS = 2_000;
 const ANSWER_WAIT_MAX_MS = 8_000;
 /** ICE gets this long to connect after an offer was answered, and longer with each further attempt. */
@@ -49,7 +49,10 @@ export class CallConnection {
   #connection: RTCPeerConnection | undefined;
   readonly #steps = new SerialQueue();
   #round = 0;
-  /** The round of the newest offer that has arrived. On a busy device, that offer may still be queued behind older offers. */
+  /**
+   * Each offer begins a numbered round. This is the round of the newest offer received, which on a busy device may
+   * still be queued behind older offers.
+   */
   #offeredRound = 0;
   /** Counts the attempts since the connection last worked. */
   #attempts = 0;
@@ -108,8 +111,8 @@ export class CallConnection {
     if (kind === 'answer' && round < this.#round)
       this.#answerWaitMs = Math.min(ANSWER_WAIT_MAX_MS, 2 * this.#answerWaitMs);
     if (kind === 'request' && isOffering) {
-      // Round 0 means that the other side has no connection: it has missed the offer, or had given up on this device
-      // for a while.
+      // A request with round 0 means that the other side has no connection to this device: it has missed the offer, or
+      // has dropped the connection. A new offer is then made at once.
       if (round === 0 && performance.now() - this.#offeredMs >= REQUEST_PAUSE_MS) {
         this.#offeredMs = Number.NEGATIVE_INFINITY;
         this.#step(async () => void (this.#connection?.remoteDescription && this.#discard()));
@@ -215,8 +218,8 @@ export class CallConnection {
     const transceivers = this.#connection?.getTransceivers() ?? [];
     const received = SLOTS.map((slot, at) => [slot, transceivers[at]?.receiver.track]);
     this.state.change({ tracks: Object.fromEntries(received) });
-    // Each track is set independently, so that one failure cannot keep sending another track that the person has turned
-    // off.
+    // Each track is set independently. Otherwise, after a failure with one track, another track that the person has
+    // turned off could still be sent.
     await Promise.allSettled(
       SLOTS.map(async (slot, at) => {
         const sender = transceivers[at]?.sender;

@@ -39,7 +39,7 @@ export function MediaControls({ media }: Props) {
   );
 }
 
-/** The reduced controls have only the buttons that are needed to turn off whatever is being sent. */
+/** The controls of a minimised call: only the buttons that turn off whatever is being sent. */
 export function BriefControls({ media }: Props) {
   const { tracks } = useObservable(media.state);
   return (
@@ -99,8 +99,8 @@ function PictureButton({ media, source }: Props & { readonly source: 'camera' | 
 }
 
 /**
- * With push-to-talk, holding the space bar opens the microphone, except in a form field. The space bar is taken from
- * buttons too, because some button nearly always has the focus, and Enter can still press that button.
+ * With push-to-talk, holding the space bar opens the microphone, except in a form field. Space does not press a focused
+ * button meanwhile, because some button nearly always has the focus. Enter still presses it.
  */
 export function usePushToTalk(media: OwnMedia): void {
   const { isPushToTalk, isMuted } = useObservable(media.state);

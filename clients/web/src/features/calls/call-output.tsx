@@ -1,4 +1,4 @@
-// The outputs of a call that continue in both its large and its small view: the other people's voices, and the
+// The parts of a call that keep running whether it is maximised or minimised: the other people's audio, and
 // picture-in-picture.
 
 import { PictureInPicture2 } from 'lucide-react';

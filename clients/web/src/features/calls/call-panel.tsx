@@ -69,8 +69,8 @@ function Panel({ call }: { readonly call: Calling }) {
 function SmallCall({ call, pool, title, floatButton }: ViewProps) {
   const { partners } = useObservable(call.state);
   const { sent } = useObservable(call.media.state);
-  // A call without pictures shows no tiles, to leave space for the messages, unless a tile has to say that somebody is
-  // not connected.
+  // An audio-only call hides its tiles, to leave space for the messages. They are still shown while somebody is not
+  // connected, because that person's tile says so.
   const showsTiles =
     [sent, ...partners].some((it) => it.hasCamera || it.hasScreen) ||
     partners.some(({ phase }) => phase !== 'connected');

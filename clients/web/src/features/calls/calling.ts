@@ -27,7 +27,7 @@ export interface CallingState {
   readonly connectedMs?: number;
   /** The call fills the window. */
   readonly isLarge: boolean;
-  /** The keys of two tiles: the tile that the person has pinned as the large one, and the current speaker's tile. */
+  /** `pinned` is the key of the tile that the person chose to show large, and `speaker` that of the current speaker. */
   readonly pinned?: string | undefined;
   readonly speaker?: string | undefined;
   /** The `link` ids of the connections whose audio the browser refuses to play. */
@@ -125,8 +125,8 @@ export class Calling {
   }
 
   /**
-   * Steals a browser-wide lock, which ends any call in another tab, whose microphone would otherwise stay on. The lock
-   * request rejects when another tab steals the lock from this tab.
+   * Ends any call in another tab, so that its microphone does not stay on. The tab that is in a call holds a Web Lock,
+   * which the next tab steals. The lock request of the first tab then rejects, and that ends its call.
    */
   #endOtherTabsCall(): void {
     const { signal } = this.#ended;
@@ -157,8 +157,8 @@ export class Calling {
     };
     this.#watchEngine();
     const joined = await this.#rockpool.joinCall(this.poolId, this.#sentMedia(), events);
-    // After the engine has moved to another tab, it may not know of the call yet, so a single refusal is not final on a
-    // repeated attempt.
+    // A failed first attempt is final. A later attempt may reach an engine that has just moved to another tab and does
+    // not know the call yet, so it must fail twice in a row.
     const isFinal = attempt === 1 || this.#wasRefused;
     this.#wasRefused = !joined.ok;
     if (!joined.ok) return isCurrent() && isFinal ? this.#end(joined.error) : undefined;
@@ -237,7 +237,7 @@ export class Calling {
     return this.media.state.get().sent;
   }
 
-  /** The call's functions reject if the engine's tab has been closed. */
+  /** Passes a change to the engine. That fails if the engine's tab has been closed, which is only logged. */
   #use(run: (call: Call) => unknown): void {
     if (this.#call !== undefined)
       Promise.resolve(run(this.#call)).catch(

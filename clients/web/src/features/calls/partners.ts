@@ -15,8 +15,8 @@ export interface Speaker {
 const SPEAKER_KEPT_MS = 1_500;
 
 /**
- * Returns whether a partner's page or network has vanished. Both conditions are needed, because media may still flow
- * while the engine hears nothing from the partner.
+ * Returns whether a participant's page or network is gone. `isSilent` only says that the engine gets no messages from
+ * them. Their media may still flow, so the media connection must be down too.
  */
 export function isGone({ phase, isSilent }: Partner): boolean {
   return phase !== 'connected' && isSilent;

@@ -16,8 +16,8 @@ export function encodingOf(
   const copies = Math.max(1, others);
   if (slot === 'microphone') return { priority: 'high' };
   if (slot === 'screen') return { maxBitrate: Math.round(SCREEN_BITS_PER_SECOND / copies) };
-  // The camera's resolution is halved beside a shared screen, where a face is shown small. With many callers it is
-  // reduced less: a face may be shown large, but each copy is encoded separately.
+  // While the screen is shared, the camera is shown small, so its resolution is halved. With many callers it is reduced
+  // because each copy is encoded separately, but only by a third, because it may still be shown large.
   const amongMany = copies > 2 ? 1.5 : 1;
   return {
     maxBitrate: Math.round(CAMERA_BITS_PER_SECOND / copies / (hasScreen ? 4 : 1)),

@@ -12,7 +12,7 @@ export class SoundMix {
     this.#context.onstatechange = onChanged;
   }
 
-  /** The track is undefined while the audio context is not running, because the mix would then silence the voice too. */
+  /** Undefined while the audio context is not running: the mix is then silent, so the plain microphone is sent. */
   get track(): MediaStreamTrack | undefined {
     return this.#context.state === 'running' ? this.#destination.stream.getTracks()[0] : undefined;
   }

@@ -131,13 +131,13 @@ async function openChat(rockpool: Rockpool, poolId: Id, person: PersonView): Pro
   opening.set({ name, partnerId: person.userId, sharedId: poolId });
   const started = await rockpool.startChat(poolId, person.userId).catch(failedUnexpectedly);
   const isAwaited = opening.get() !== undefined;
-  // Closing the dialog gives the focus back to the shared pool, so that must happen before the chat opens.
+  // The dialog is closed before the chat opens, because closing it returns the focus to the pool behind it.
   flushSync(() =>
     opening.set(started.ok || !isAwaited ? undefined : { name, error: started.error }),
   );
   if (!started.ok || !isAwaited) return;
-  // The list of people is replaced in the history, so that Back does not return to it. `flushSync` gives the chat's
-  // field the focus before the next key press.
+  // If a dialog such as "New chat" is open, the chat replaces it in the browser's history, so that Back skips it.
+  // `flushSync` focuses the chat's message field before the next key press.
   flushSync(() => {
     if (places.current().dialog === undefined) openPool(started.value.poolId);
     else places.replace({ poolId: started.value.poolId });
@@ -145,8 +145,8 @@ async function openChat(rockpool: Rockpool, poolId: Id, person: PersonView): Pro
 }
 
 /**
- * A dialog that covers the shared pool until the chat has opened, so that nothing private is typed into the pool's
- * field. The dialog has its own field for such text.
+ * A dialog that covers the current pool until the private chat has opened, so that nothing private is typed into the
+ * pool's message field. The person can already type into the dialog's own field.
  */
 function Opening() {
   const chat = useObservable(opening);
@@ -177,7 +177,7 @@ function Opening() {
   );
 }
 
-/** Opens a chat to which a text was sent but which never opened, because the page was closed or had no network. */
+/** Resumes opening a chat for which the person has already sent a text, after the page was closed or offline. */
 function FinishOpening() {
   const { rockpool } = useServices();
   const { me, server } = useView();
@@ -194,7 +194,7 @@ function FinishOpening() {
   return null;
 }
 
-/** Switches to the pool that shows a whisper, because the whisper's notification may name a different pool. */
+/** A whisper's notification may link to another pool than the one that shows the whisper. This switches to that one. */
 function FollowMessage() {
   const { poolId, entryId } = usePlace();
   const { pools } = useView();
@@ -208,8 +208,8 @@ function FollowMessage() {
 }
 
 /**
- * The notification of a chat's first message names a chat that this device has not joined yet. Opening the notification
- * accepts the chat request.
+ * Accepts a chat request when the URL names the requested chat. That happens when the person opens the notification for
+ * the chat's first message, before this device has joined the chat.
  */
 function FollowRequest() {
   const { rockpool } = useServices();

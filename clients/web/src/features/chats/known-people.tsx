@@ -23,10 +23,10 @@ const t = texts('chats', english);
 const UNFILTERED_MAX = 7;
 const LISTED_MAX = 100;
 
-/** `pool` is one in which the person can be reached. */
+/** `pool` is a pool that this person shares with the user, through which they can be invited. */
 type KnownPerson = MemberView & { readonly pool: PoolView };
 
-/** A person is reached through a pool with a mailbox if possible, because a new chat inherits that setting. */
+/** Of the pools shared with a person, one with a mailbox is preferred, because a new chat inherits that setting. */
 function knownPeople(pools: readonly PoolView[]): readonly KnownPerson[] {
   const rank = ({ chat, mailbox }: PoolView) => (chat ? 2 : mailbox?.isOn ? 0 : 1);
   const known = new Map<Id, KnownPerson>();

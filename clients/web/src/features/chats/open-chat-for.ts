@@ -6,8 +6,8 @@ import type { Outbox } from '../../shell/composer/outbox.ts';
 import { failedUnexpectedly } from '../../ui/own-error.ts';
 
 /**
- * The panes send the text once the chat has opened. If the chat cannot be started, the text is sent as a whisper, and
- * is listed as unsent if that fails too.
+ * If the chat opens, the page sends the waiting text there by itself. Otherwise this function sends the text as a
+ * whisper in the pool that both people share. If that fails too, the text is listed as unsent.
  */
 export async function openChatFor(
   early: EarlyText,

@@ -1,5 +1,5 @@
-// Shows a request to join a new pool that a member has started with the same people, as a message and as a row in the
-// list of pools.
+// Shows the invitation to a new pool that a member has created for the people of an existing pool. It appears as a
+// message, and as a row in the list of pools.
 
 import { isUnread } from '@rockpool/client-core';
 import { INVITE_LIFE_DEFAULT_MS } from '@rockpool/protocol/limits';
@@ -39,8 +39,8 @@ export function PoolRequest({ entry, tabIndex }: MessageBodyProps) {
 }
 
 /**
- * A request cannot be declined, so a request that has been read disappears from the list after a week. Its message
- * still lets the person join.
+ * An invitation cannot be declined, so its row disappears once it has been read and is a week old. The person can still
+ * join from its message.
  */
 export function PoolRequests({ pools }: PoolsProps) {
   const sinceMs = Date.now() - INVITE_LIFE_DEFAULT_MS;

@@ -139,7 +139,7 @@ function PeerRow({ peer }: { readonly peer: PeerFinding }) {
   );
 }
 
-/** Details for support: the STUN servers, and the kinds of addresses in use. */
+/** Technical details for troubleshooting: the STUN servers' answers, and each peer's ICE candidate pair. */
 function SupportDetails({ report: { servers, peers } }: { readonly report: ConnectionReport }) {
   const pairs = peers.filter(({ pair }) => pair !== undefined);
   if (servers.length + pairs.length === 0) return null;

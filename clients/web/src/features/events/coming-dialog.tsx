@@ -134,7 +134,7 @@ function DateRow(
   );
 }
 
-/** Moves or cancels one date of a series. Saving a cancelled date brings it back. */
+/** Moves or cancels one date of a series. For a cancelled date, submitting the form restores the date. */
 function DateDialog(
   props: PoolProps & { readonly date: ListedDate; readonly onClose: () => void },
 ) {

@@ -1,6 +1,6 @@
 // Formats a table as a CSV file for spreadsheets.
 
-/** A spreadsheet would evaluate a cell that begins with one of these characters as a formula, even in their full-width forms. */
+/** A spreadsheet treats a cell that begins with one of these characters, even a full-width one, as a formula. */
 const FORMULA = /^[\s=+\-@＝＋－＠]/;
 
 /** The format is that of RFC 4180. The byte order mark is added because Excel otherwise misreads names that are not ASCII. */

@@ -1,4 +1,4 @@
-// The card of an event in the conversation, and the lines that report reminders and changes.
+// The card of an event in the conversation, and the short messages that remind of an event or report a change to it.
 
 import type { EventPlan, PlannedEvent, Times } from '@rockpool/client-core';
 import { lineInText, lineInWords } from '@rockpool/client-core/events';

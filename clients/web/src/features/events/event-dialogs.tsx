@@ -60,7 +60,7 @@ function PlanForm(
   props: PoolProps & {
     readonly first: EventPlan;
     readonly draftName: string;
-    /** The time from which the pool's retention period (`keptDays`) counts. */
+    /** When the event's message was or will be sent. The pool's retention period (`keptDays`) counts from then. */
     readonly writtenMs: number;
     readonly button: string;
     readonly busy?: boolean;

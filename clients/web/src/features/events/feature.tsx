@@ -44,7 +44,7 @@ const AttendanceDialog = dialogOnUse(
 const mayPlan = (pool: PoolRights) => mayWrite(pool) && maySend(pool);
 const isLine = (entry: Message) => entry.kind === 'text' && lineInText(entry.text) !== undefined;
 
-/** Posting a copy cancels the original event if it is not over yet, which only the event's organisers may do. */
+/** Posting a copy of an event that is not over cancels the original, so only the event's organisers may do that. */
 function mayPostAgain({ event }: Message): boolean {
   if (event === undefined) return false;
   const isSeries = event.plan.repeat !== undefined;

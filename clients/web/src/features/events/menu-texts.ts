@@ -8,8 +8,8 @@ import { texts } from '../../platform/language/texts.ts';
 export const inMenu = texts('events-menu', english);
 
 /**
- * Returns the templates for an event's lines. The service worker gets the templates too, because only the reader's
- * device knows the reader's time zone.
+ * Returns the translated templates for reminders and notices of changes to an event. The service worker needs them for
+ * notifications, because the time must be formatted on the reader's device, in the reader's time zone.
  */
 export function lineWords(): LineWords {
   const slots = { title: '{title}', time: '{time}' };

@@ -33,7 +33,7 @@ export function LinkList(props: {
   const revoke = async (id: Id, button: HTMLElement) => {
     const heading = button.closest('dialog')?.querySelector<HTMLElement>('h2');
     await run(() => rockpool.revokeFileLink(id).finally(props.onRevoked));
-    // The focused button has disappeared with its link, so the focus moves elsewhere.
+    // The focused button has disappeared with its row, so the focus moves to the dialog's heading or to the pane.
     if (heading) heading.focus();
     else focusPane('details');
   };

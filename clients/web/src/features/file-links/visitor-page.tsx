@@ -117,7 +117,7 @@ function Offer({ file }: { readonly file: LinkedFile }) {
 
 /** A file larger than this is buffered in the browser's storage instead of in memory. */
 const IN_MEMORY_BYTES_MAX = 200_000_000;
-/** The temporary file is kept for this long, by which time the browser has copied it into the download. */
+/** The temporary file is deleted after this time, when the browser has finished copying it as a download. */
 const STORED_MS = 600_000;
 /**
  * The name of the temporary file is stored under this key, so that a later visit can delete a file that a closed page

@@ -16,8 +16,8 @@ export function canCopy(file: FileEntry): boolean {
 }
 
 /**
- * The clipboard accepts only PNG. The PNG is passed as a promise, because Safari allows a clipboard write only in the
- * event-loop turn of the tap.
+ * The clipboard accepts only PNG. The conversion is not awaited but passed as a promise, because Safari allows writing
+ * to the clipboard only synchronously after a tap.
  */
 export async function copyPicture(file: FileEntry, deps: ActionDeps): Promise<void> {
   try {

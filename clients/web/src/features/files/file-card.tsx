@@ -121,7 +121,10 @@ export function FileCard({ entry, poolId }: { readonly entry: FileEntry; readonl
   );
 }
 
-/** After a restart, a browser can read an original file only once the person has granted permission again. */
+/**
+ * A sent file may be served from its original on the person's disk. After a restart, the browser needs the person's
+ * permission to read the original again, and this button asks for it.
+ */
 function AllowOriginal(props: {
   readonly entry: FileEntry;
   readonly poolId: Id;
@@ -157,7 +160,7 @@ export function showFolder({ id }: FileEntry): void {
   openDialog(`folder/${id}`);
 }
 
-/** The button is the same element for every step, so that it keeps the focus. */
+/** One button element serves for download, pause, retry and save, so that it keeps the focus as its action changes. */
 function NextStepButton(props: {
   readonly entry: FileEntry;
   readonly poolId: Id;

@@ -11,7 +11,7 @@ import { t } from './texts.ts';
 import { copyWords, pathWords } from './transfer-words.ts';
 import './file-card.css';
 
-/** Lists each of the message's files, with where the file is stored and by which path it was transferred. */
+/** Lists each of the message's files, with where it is stored and whether it was transferred directly or relayed. */
 export function FileFacts({ entry }: { readonly entry: Message }) {
   const { poolId } = useMessageContext();
   const here = useView().me?.devices.find(({ isThis }) => isThis);

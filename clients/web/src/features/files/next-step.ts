@@ -17,8 +17,7 @@ export function fileMenu({ transfer }: FileEntry) {
   const { state, onRequest, bytesHeld, isOriginal, isKept, isUnsent } = transfer;
   const isComplete = state === 'complete';
   return {
-    // `fetch` is offered for an automatic download too, because such a download may be waiting, for example for free
-    // space.
+    // `fetch` starts an automatic download that is still waiting, for example for free space.
     fetch: state === 'waiting' && !onRequest && !transfer.queued,
     cancelDownload: !isComplete && (!onRequest || bytesHeld > 0),
     keep: !isKept && !isOriginal,

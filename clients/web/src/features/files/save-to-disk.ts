@@ -51,8 +51,8 @@ export async function saveContent(
   toDownload: () => Promise<Blob | URL | undefined>,
   { isOriginal, bySheet }: { readonly isOriginal?: boolean; readonly bySheet?: boolean } = {},
 ): Promise<ActionResult<string | undefined>> {
-  // An original file is saved without the save dialog, because the dialog empties the chosen file, which might be that
-  // same original.
+  // If the content is read from the original file on the person's disk, the save dialog is skipped. The dialog empties
+  // the file that the person picks, and they might pick that original.
   const target = isOriginal ? undefined : await pickTarget(content.name);
   if (target === 'cancelled') return { ok: true, value: undefined };
   try {
@@ -132,8 +132,8 @@ export function download(
 }
 
 /**
- * An empty file has no blob on the disk. A window of the desktop app downloads from its agent's URL, because the
- * browser would otherwise copy the file first.
+ * Returns what the browser should download. An empty file has no stored blob. The desktop app's window gets a URL of
+ * its agent, because the browser would have to copy the file to make a blob of it.
  */
 async function fileOf({ size, blobName }: FileSource, blobs: AppServices['blobs']) {
   if (size === 0) return new Blob();

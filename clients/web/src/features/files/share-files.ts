@@ -13,7 +13,7 @@ const SHEET_BYTES_MAX = 50 * 1024 * 1024;
 /** WebKit reads all shared files into memory and copies them, so more bytes than this may crash the page. */
 const IN_MEMORY_BYTES_MAX = 200_000_000;
 
-/** Returns as many of the first files as one share sheet accepts, and at least one file. */
+/** Returns the first batch of files that the share sheet accepts at once. The batch has at least one file. */
 export function firstForSheet(entries: readonly FileEntry[]): readonly FileEntry[] {
   const isChromium = 'userAgentData' in navigator;
   let bytes = 0;
@@ -35,7 +35,7 @@ export function savesBySheet(): boolean {
   return isIos();
 }
 
-/** Every file goes to the share sheet through this function. */
+/** Opens the share sheet, unless the files are too large or are refused. All sharing of files must go through here. */
 export async function toSheet(files: File[]): ReturnType<typeof share> {
   const bytes = files.reduce((sum, { size }) => sum + size, 0);
   return bytes <= IN_MEMORY_BYTES_MAX && canShare({ files }) ? share({ files }) : 'failed';

@@ -5,8 +5,8 @@ import { bytesInWords, secondsInWords, withCommas } from '../../ui/words.ts';
 import { t } from './texts.ts';
 
 /**
- * Returns an empty string if the file is complete and not being sent. The delivery status shows how far the person's
- * own file has got.
+ * Returns an empty string if the file is complete and not being sent. Whether a sent file has reached the others is
+ * shown by its message's delivery status instead.
  */
 export function transferWords(entry: FileEntry, isInMailbox = false): string {
   const { transfer } = entry;
@@ -32,7 +32,7 @@ export function transferWords(entry: FileEntry, isInMailbox = false): string {
   }
 }
 
-/** Returns the text about a file's copies that the details of its message show. */
+/** Says which devices have the file, for the details of its message. */
 export function copyWords(entry: FileEntry): string {
   if (entry.transfer.state !== 'complete') return transferWords(entry);
   return entry.mine ? sharedWords(entry) : t('complete');
@@ -78,7 +78,7 @@ function sharedWords(entry: FileEntry): string {
   const others = entry.transfer.completeOn - 1;
   if (others > 0) return t('onOtherDevices', { count: others });
   const { bytesSent, bytesPerSecond } = entry.transfer;
-  // After a restart, a device knows only that a recipient has had the file, not who still has it.
+  // After a restart no bytes count as sent. The device then knows whether the file was delivered, but not who has it.
   if (bytesSent === 0) return t(entry.transfer.delivery.devices > 0 ? 'sent' : 'ready');
   if (bytesSent >= entry.size && bytesPerSecond === 0) return t('sent');
   return sendingWords(entry);

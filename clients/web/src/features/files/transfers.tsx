@@ -18,7 +18,8 @@ import './transfers.css';
 export function Transfers({ pools }: { readonly pools: readonly PoolView[] }) {
   const files = pools.flatMap((pool) => pool.files);
   const active = files.filter(isMoving);
-  // An unsent original needs this page to stay open, because the browser may not let a later page read it.
+  // A file that is served from its original on disk needs this page to stay open until the file has been sent, because
+  // the browser may not let a later page read the original.
   const servesOriginal = files.some(({ transfer }) => transfer.isOriginal && transfer.isUnsent);
   useLeaveGuard(active.length > 0 || servesOriginal);
   useWakeLock(active.length > 0);

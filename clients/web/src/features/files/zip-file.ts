@@ -10,7 +10,7 @@ import {
 } from '@zip.js/zip.js/lib/zip-core-native.js';
 import { streamReader } from './stream-reader.ts';
 
-// The page's Content-Security-Policy does not allow this library's worker scripts.
+// The page's Content-Security-Policy does not allow the worker scripts of zip.js.
 configure({ useWebWorkers: false });
 
 /** Smaller archives avoid ZIP64, which some programs cannot read. Large files and more than 65,535 entries need ZIP64. */
@@ -34,7 +34,7 @@ interface Progress {
   onBytes(bytes: number): void;
 }
 
-/** After a failure, the caller can abort `out`. */
+/** Releases its lock on `out` even after a failure, so that the caller can abort the stream. */
 export async function writeZip(
   content: ZipContent,
   out: WritableStream<Uint8Array>,
@@ -124,7 +124,7 @@ class ShiftedReader extends Reader<Blob> {
   }
 }
 
-/** With `checkCrc32`, a read beyond the end of a damaged file rejects. */
+/** With `checkCrc32`, reading a damaged entry rejects, but only when a read goes past the entry's last byte. */
 export async function readZip(
   file: Blob,
   options: { readonly checkCrc32?: boolean } = {},

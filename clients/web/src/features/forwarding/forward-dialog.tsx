@@ -156,7 +156,7 @@ function partnerIn(pool: PoolView, { draftOf }: Sender) {
   return pool.members.find(({ userId }) => userId === whisperTo);
 }
 
-/** If the person's draft in a pool is a whisper, a message forwarded to that pool is a whisper too. */
+/** If the composer of a pool is set to whisper, a message forwarded there is whispered too. This line says to whom. */
 function WhisperLine({ pool }: { readonly pool: PoolView }) {
   const sender = useSender();
   const member = partnerIn(pool, sender);

@@ -7,7 +7,10 @@ import type { Outbox } from '../../shell/composer/outbox.ts';
 import type { TextContent } from '../../shell/composer/unsent-texts.ts';
 import type { Sender } from '../../shell/composer/use-outbox.ts';
 
-/** Asks for any needed confirmations for all pools before anything is sent. Returns undefined if the person declines one. */
+/**
+ * Decides who gets the messages in each pool. Where the person must confirm that, they are asked before anything is
+ * sent. Returns undefined if they decline for any pool.
+ */
 export async function audiencesOf(pools: readonly PoolView[], { draftOf }: Sender) {
   const audiences: Audience[] = [];
   for (const pool of pools) {

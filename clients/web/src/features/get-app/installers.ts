@@ -26,8 +26,8 @@ export function ownSystem({
 }
 
 /**
- * Returns undefined until the first answer. The list is requested again after each reconnection, because an upgrade
- * restarts the nodes.
+ * Returns undefined until the servers have answered. The list is requested again after each reconnection, because the
+ * nodes may have been restarted for an upgrade.
  */
 export function useInstallers(): readonly Installer[] | 'unknown' | undefined {
   const { askAgent } = useServices();

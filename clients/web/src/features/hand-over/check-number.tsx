@@ -1,4 +1,4 @@
-// The step of a hand-over in which both people confirm that their screens show the same number.
+// Before a file or text is handed to somebody nearby, both people confirm here that their screens show the same number.
 
 import { useState } from 'react';
 import { Button } from '../../ui/button.tsx';

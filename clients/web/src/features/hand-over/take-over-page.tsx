@@ -33,8 +33,8 @@ export function TakeOverPage(props: {
     setQuestion(undefined);
     if (!taken.ok) return;
     const { kind, value } = taken.value;
-    // The code works only once, so the file link is put into the URL for a reload. The prefix is checked so that the
-    // sender cannot direct the browser to any other page.
+    // The code works only once, so the file link is put into the URL, where it survives a reload. The prefix is checked
+    // so that the sender cannot direct the browser to any other page.
     if (kind === 'link' && value.startsWith('file=')) history.replaceState(null, '', `#${value}`);
     setHanded(taken.value);
   };

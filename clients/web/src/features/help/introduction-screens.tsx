@@ -29,8 +29,8 @@ export function Screens(props: {
     isAtPhoneAddress() || me?.devices.some((it) => it.isThis && it.kind === 'phone');
   const canAdd = me?.temporaryUntilMs === undefined && !isOnPhone;
   const screens = SCREENS.filter(({ name }) => canAdd || name !== 'phone');
-  // The texts for servers without a mailbox are used only while online, when the absence is certain. The other texts
-  // are true in either case.
+  // Only while online is it certain that the servers have no mailbox. Otherwise the `.mailbox` texts are used, which
+  // are true with or without one.
   const hasNoMailbox = me?.mailbox === undefined && server.status === 'online';
   const textOf = (name: (typeof SCREENS)[number]['name']) =>
     hasNoMailbox || name === 'phone' ? name : (`${name}.mailbox` as const);
@@ -47,7 +47,8 @@ export function Screens(props: {
   return (
     <div className="introduction">
       {screens.map(({ name, Icon }, index) =>
-        // The short screens are stacked, so that the Next button stays in its place.
+        // All screens but the tall one about phones are rendered on top of each other, so that the height stays the
+        // same and the Next button does not move.
         name === 'phone' && index !== at ? null : (
           <div key={name} className="introduction-screen" inert={index !== at}>
             <div className="introduction-head">

@@ -36,8 +36,8 @@ export function FirstIntroduction() {
 }
 
 /**
- * Offers the introduction to people who arrive by an invite link, and so never see the first screen. The offer is not
- * repeated after the next start.
+ * Offers the introduction to people who arrive by an invite link, and so never see the screen of an account without
+ * pools. Once the offer has been shown, later page loads do not repeat it.
  */
 export function IntroductionOffer() {
   const [isSeen, setIsSeen] = useState(seen.isSet);

@@ -65,7 +65,7 @@ function UpdateBar() {
   const isOnline = useView().server.status === 'online';
   const [state, setState] = useState<'current' | 'ready' | 'dismissed'>('current');
   useEffect(() => watchBuild(() => setState('ready')), []);
-  // An upgrade restarts the nodes, so the page checks for a new build after each reconnection.
+  // The page checks for a new build after each reconnection, because the nodes may have been restarted for an upgrade.
   useEffect(() => {
     if (isOnline) void installWorker();
   }, [isOnline]);

@@ -1,9 +1,9 @@
-// Maps the single choice of what the server keeps of a pool to the two settings, mailbox and backup, that the engine
-// and programs use.
+// The page offers one setting for what the server stores of a pool. This module maps it to the engine's two switches,
+// the mailbox and the pool backup.
 
 import type { ActionResult, Me, PoolView, Rockpool } from '@rockpool/client-core';
 
-/** `paused` means that the backup is on and the mailbox is off. Only commands can set that state. */
+/** `paused` means that the backup is on and the mailbox is off. Only the command line can set that state. */
 export type ServerRetention = 'nothing' | 'paused' | 'delivery' | 'history';
 
 type Pool = Pick<PoolView, 'id' | 'mailbox' | 'backup'>;
@@ -21,8 +21,8 @@ export function keptOf({ mailbox, backup }: Pool): ServerRetention {
 }
 
 /**
- * Returns the choices that these servers support, plus the current choice. For "My devices" the backup cannot be
- * changed here, because it belongs to the setting for restoring to a new phone.
+ * Returns the choices that these servers support, plus the current choice. For "My devices" no choice changes the
+ * backup, because the setting that makes the account restorable on a new phone controls it.
  */
 export function keptChoices(
   offer: Me['mailbox'],
@@ -40,7 +40,7 @@ export function keptChoices(
   );
 }
 
-/** Returns which of the backup and the mailbox the server empties because of this change. */
+/** Returns what the server deletes after this change: the backup, the mailbox, both or neither. */
 export function emptiedBy(now: ServerRetention, next: ServerRetention) {
   return (['backup', 'mailbox'] as const).filter(
     (box) => SETTINGS[now][box] && !SETTINGS[next][box],
@@ -48,8 +48,8 @@ export function emptiedBy(now: ServerRetention, next: ServerRetention) {
 }
 
 /**
- * The page may close between the two calls. The backup is changed first, so that the state in between is also one of
- * the choices.
+ * The backup is changed before the mailbox. If the page closes between the two calls, the pool is then still in a state
+ * that the page offers, and not in `paused`.
  */
 export async function setKept(
   rockpool: Pick<Rockpool, 'setBackup' | 'setMailbox'>,

@@ -15,7 +15,7 @@ import { useWakeLock } from '../../ui/use-wake-lock.ts';
 /** The other tabs are polled, because no event reports that a tab has been opened or closed. */
 const TABS_POLL_MS = 1_000;
 
-/** Phones never ask for confirmation before they close a page, so they show a banner instead. */
+/** A phone's browser never asks for confirmation before it closes a page, so phones get a banner instead. */
 export function LeaveWarning({ pools }: PoolsProps) {
   const { runsEngine, isBorrowed } = useServices();
   const { isOnlyHere, isLasting } = useOnlyHere(pools);

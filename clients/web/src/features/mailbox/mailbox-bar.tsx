@@ -26,8 +26,8 @@ export function useMailboxBanner(pool: PoolView): PoolBanner | undefined {
   const [isDeclined, setDeclined] = useState(declined(pool.id).isSet);
   const isOffered =
     !isOn && !isDeclined && me?.mailbox !== undefined && !me.mailbox.isDown && isWaiting(pool);
-  // The wording differs if this device has messages already, because its welcome to the pool may have brought
-  // everything that waits in the mailbox.
+  // A newcomer gets recent messages with the invite, even before the mailbox's key. Those may be all that the mailbox
+  // holds, so the text about waiting for the key is worded differently if this device has any messages.
   const hasMessages = pool.entries.some((it) => !it.mine && ['text', 'file'].includes(it.kind));
   const waiting = hasMessages ? 'waitsForRest' : 'waitsForKey';
   const state = named ?? (waitsForKey ? waiting : isOffered ? 'offer' : undefined);
@@ -63,7 +63,7 @@ function isWaiting(pool: PoolView): boolean {
     devices.flatMap(({ deviceId, path }) => (path === 'offline' ? [] : [userId, deviceId])),
   );
   const status = deliveryStatus(newest, pool);
-  // In a pool of over 100 people the status lists no awaited recipients, so any undelivered message counts as waiting.
+  // In a pool of over 100 people the status does not list who lacks the message, so any undelivered message counts.
   if (pool.members.length > 1 && status?.state === 'here' && status.awaited.length === 0)
     return true;
   return status?.awaited.some((id) => !online.includes(id)) === true;

@@ -12,7 +12,7 @@ const t = texts('mailbox-settings', english);
 
 const ALMOST_FULL_PERCENT = 90;
 
-/** `isForAdmin` adds what the servers' operator can do about a missing or failed mailbox. `className` sets the line's layout. */
+/** `isForAdmin` adds what the servers' operator can do about a missing or failed mailbox. */
 export function MailboxState(props: { readonly className: string; readonly isForAdmin?: true }) {
   const view = useView();
   // A borrowed computer does not query the mailbox, so it has no state to show.

@@ -1,4 +1,4 @@
-// The setting for what the server keeps of a pool.
+// The setting for what the server stores of a pool: nothing, undelivered messages, or the whole history.
 
 import { useRef, useState } from 'react';
 import english from '../../../messages/en/mailbox-settings.json' with { type: 'json' };
@@ -62,7 +62,7 @@ export function ServerField(props: {
   );
 }
 
-/** A choice that deletes data needs a confirmation, because the arrow keys select every option that they pass. */
+/** A choice that deletes data must be confirmed, because a select also chooses each option that the arrow keys pass. */
 function Choosing({ pool, choices }: PoolProps & { readonly choices: readonly ServerRetention[] }) {
   const { rockpool } = useServices();
   const { busy, error, run } = useAction();

@@ -1,5 +1,5 @@
-// The feature for moderation: reported messages, reports about devices that broke the rules, and the messages of
-// removed members that an owner must decide on.
+// The feature for moderation. It covers messages that members report, reports about devices that provably misbehaved,
+// and unconfirmed messages of removed members, which an owner must keep or discard.
 
 import type { PoolView } from '@rockpool/client-core';
 import { ShieldAlert } from 'lucide-react';

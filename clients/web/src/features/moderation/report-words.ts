@@ -9,7 +9,7 @@ import { t as sharedTexts } from '../../ui/texts.ts';
 
 const t = texts('reports', english);
 
-/** Returns what the device has done, what this person can do about it, and the dialog that confirms that step. */
+/** Returns what the device has done, advice for this person, and a button for removing the device or its member. */
 export function reportInWords(report: Report, { members }: PoolView) {
   const { kind, person, deviceId, deviceName } = report;
   const member = members.find(({ userId }) => userId === person.userId);

@@ -1,5 +1,5 @@
-// The dialog that shows the messages that others received from a removed member or device, and asks whether to keep
-// them.
+// The dialog that asks whether to keep the unconfirmed messages of a removed member or device: those that others had
+// received, but the remover had not.
 
 import type {
   PoolRules,
@@ -21,7 +21,7 @@ import './unconfirmed-dialog.css';
 
 const t = texts('unconfirmed', english);
 
-/** Only the first open question is shown. */
+/** If several such decisions are pending, only the first is shown. */
 export function UnconfirmedDialog(props: {
   readonly pool: PoolView;
   readonly onClose: () => void;

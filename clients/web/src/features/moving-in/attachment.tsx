@@ -1,5 +1,5 @@
-// Shows the attachments of an imported chat. The attachments are read from the chat's folders, of which only the needed
-// blocks are downloaded.
+// Shows the attachments of an imported chat. The import sent them to the pool as folders, of which only the blocks that
+// are needed are downloaded.
 
 import type { ActionResult, FileEntry, FileSource, Id } from '@rockpool/client-core';
 import { Download, Play } from 'lucide-react';
@@ -45,8 +45,8 @@ export function useFolders(poolId: Id, history: FileEntry, ids: readonly Id[]): 
       return value ? { ok: true, value } : { ok: false, error: ownError(t, 'unreadable') };
     };
   });
-  // [FILE-24] Only folders by the history's author count. Otherwise a history could show another member's files as its
-  // own, or have those files deleted with it.
+  // [FILE-24] Only folders sent by the member who imported the chat count. Otherwise an imported chat could show
+  // another member's files as its own, or have those files deleted with it.
   const own = files.filter((it) => it.folder && it.author.userId === history.author.userId);
   const byId = new Map(own.map((it) => [it.id, it]));
   return { poolId, entries: ids.map((id) => byId.get(id)), member };

@@ -2,7 +2,7 @@
 
 import type { Message } from '../../shell/rights.ts';
 
-/** [FILE-24] A history in another version of the format is shown as an ordinary file. */
+/** [FILE-24] An imported chat in another version of the format is shown as an ordinary file. */
 export function isHistory(entry: Message): boolean {
   return entry.kind === 'file' && entry.mediaType === 'text/plain; rockpool-history=1';
 }

@@ -31,7 +31,7 @@ import { t } from './texts.ts';
 import './history-view.css';
 
 const PAGE_MESSAGES = 100;
-/** The texts are rendered without members, because the people of an imported chat are not the pool's members. */
+/** The list of members for rendering texts is empty, because an imported chat's people are not the pool's members. */
 const NOBODY = [] as const;
 
 interface Props {

@@ -9,8 +9,8 @@ export function asMarkdown(text: string): string {
 }
 
 /**
- * An export has wall-clock times without a time zone. A fixed date is used, because on the real date the reader's zone
- * may skip that hour for daylight saving.
+ * Returns a timestamp that shows an export's time of day, which has no time zone. The date is a fixed one, because on
+ * the real date that hour may not exist in the reader's zone, due to daylight saving.
  */
 export function clockTimeMs(time: string): number {
   return Date.parse(`2001-01-15${time.slice(10)}`);

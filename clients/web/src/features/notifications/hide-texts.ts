@@ -3,10 +3,10 @@
 import { closeNotifications } from '../../platform/adapters/notifications.ts';
 import { changeState } from '../../platform/service-worker/notifications.ts';
 
-/** The stored state is changed at once, because a push may arrive before anybody opens the page again. */
+/** The service worker's stored state is changed at once, because a push may arrive before the page is opened again. */
 export async function hideNotificationTexts(): Promise<void> {
-  // Pushed records are cleared in any case, because some may remain from a time when the browser still had permission
-  // to notify.
+  // The records stored from pushes are deleted even if notifications are off, because some may remain from a time when
+  // they were on.
   await changeState(
     (before) => before && { ...before, showsText: false, pushed: undefined, chats: {} },
   );

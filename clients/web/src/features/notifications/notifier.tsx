@@ -63,7 +63,7 @@ const ofMessages = texts('message', messageEnglish);
 const ofRinging = texts('ringing', ringingEnglish);
 
 const NOTICE_MS = 6_000;
-/** A borrowed computer shows nothing outside the page, because its operating system and browser history would keep a record. */
+/** On a borrowed computer nothing is announced, because the system and the browser's history would keep a record. */
 export function Notifier() {
   const { me } = useView();
   const hasChoices = useRestoredChoices();
@@ -118,7 +118,7 @@ function chatsByDevice(pools: ClientView['pools']): string {
   return JSON.stringify(Object.fromEntries(pairs));
 }
 
-/** The service worker fills in these translated templates while no page is open, so it needs no catalogs. */
+/** The service worker has no translations of its own, so it gets these templates to fill in while no page is open. */
 function preferences(showsText: boolean): Preferences {
   const slots = { author: '{author}', text: '{text}' };
   const words = { text: t('message', slots), file: t('file', slots), hidden: t('hiddenMessage') };
@@ -169,8 +169,8 @@ function useOpenedPlace(isLookedAt: boolean): void {
     void take().then((path) => {
       if (path !== undefined) location.hash = new URL(path, location.href).hash;
     });
-    // On an `open` message the page has already navigated, so the stored path is discarded to avoid going there again
-    // later.
+    // The service worker stores the path of a clicked notification. If it also sends `open`, the page navigates there
+    // at once, so the stored path is discarded to avoid going there again later.
     const onMessage = ({ data }: MessageEvent) => data.type === 'open' && void take();
     navigator.serviceWorker?.addEventListener('message', onMessage);
     return () => navigator.serviceWorker?.removeEventListener('message', onMessage);
@@ -213,7 +213,7 @@ function useCloseNotifications(isOn: boolean, view: ClientView, seenId: Id | und
   const all = useMemo(() => (ownPool ? [ownPool, ...pools] : pools), [ownPool, pools]);
   const read = all.map(({ unread, entries }) => (unread === 0 ? entries.at(-1)?.id : unread));
   const withdrawn = useMemo(() => (isOn ? all.flatMap(withdrawnIds) : []), [isOn, all]);
-  // One of these counts changes when a message expires, which makes the effect run again.
+  // When a message expires, the number of unread messages or of files changes, which makes the effect run again.
   const kept = all.map((pool) => [pool.unread, pool.files.length]);
   const state = [isOn, seenId, ...read, ...withdrawn, ...kept].join();
   useEffect(() => {
@@ -229,8 +229,8 @@ function useCloseNotifications(isOn: boolean, view: ClientView, seenId: Id | und
 }
 
 /**
- * Shows notifications for new messages and finished downloads. Returns the finished download that the page itself
- * should currently announce.
+ * Shows notifications for new messages and finished downloads. A download that finishes while the page is visible is
+ * returned instead, for a notice inside the page.
  */
 function useUpdateNotifications(isOn: boolean, showsText: boolean) {
   const { rockpool, runsEngine, seenPools } = useServices();
@@ -331,8 +331,8 @@ function usePush(isOn: boolean): void {
 }
 
 /**
- * Passes the records from pushes to the engine when pools have opened, when a node is reached, and when the service
- * worker has stored more.
+ * Passes the records that the service worker has stored from pushes to the engine. This runs whenever the number of
+ * pools or the connection to the servers changes, and when the worker reports more records.
  */
 function usePushedRecords({ me, pools, server }: ClientView): void {
   const { rockpool, runsEngine } = useServices();
@@ -354,8 +354,8 @@ function usePushedRecords({ me, pools, server }: ClientView): void {
 }
 
 /**
- * The agent's window has no service worker (ADR 0045), so the page shows notifications itself, and they end with the
- * page. This map has the open notifications by tag.
+ * The open notifications of the desktop app's window, by tag. The window has no service worker (ADR 0045), so the page
+ * shows them itself.
  */
 const shown = new Map<string, Notification>();
 

@@ -33,8 +33,8 @@ export function OffersInList() {
 }
 
 /**
- * In the single-pane layout the offer appears in the conversation, because a person joins and returns there, and may
- * never see the list of pools.
+ * In the single-pane layout the offer appears in the conversation. Joining a pool and returning to the page both lead
+ * there, so the person may never see the list of pools.
  */
 export function OfferInConversation() {
   const isOnePane = useMediaQuery(ONE_PANE);
@@ -75,7 +75,7 @@ function NotificationsOffer({
   );
 }
 
-/** The offer is not repeated after the next start, even if it was not answered. */
+/** Once the offer has been shown, later page loads do not repeat it, even if it was not answered. */
 function InstallOffer() {
   const { permission } = useNotificationSettings();
   const hasDeclinedNotifications = useSetting('choice') === 'off';

@@ -11,8 +11,8 @@ type Manager = Pick<PushManager, 'getSubscription' | 'subscribe'>;
 const bytesOf = (buffer: ArrayBuffer | null | undefined) => new Uint8Array(buffer ?? []);
 
 /**
- * Rejects if the browser cannot reach its push service, or has none. `isChecked` is true if the nodes have already been
- * asked whether this subscription has ended.
+ * Rejects if the browser cannot reach its push service, or has none. `isChecked` skips asking the nodes whether the
+ * push service has ended the existing subscription.
  */
 export async function subscribe(
   rockpool: Engine,
@@ -42,8 +42,8 @@ export async function subscribe(
 }
 
 /**
- * Asks the nodes whether the push service has ended a subscription, because a browser may keep such a subscription and
- * return it again.
+ * Asks the nodes whether the push service has ended a subscription. A browser may not notice that, and keep returning
+ * the dead subscription.
  */
 async function hasEnded(rockpool: Engine, { endpoint }: PushSubscription): Promise<boolean> {
   const answer = await rockpool.hasPushEnded(endpoint);

@@ -7,8 +7,8 @@ import type { changeState, KeptPush } from '../../platform/service-worker/notifi
 type Engine = Pick<Rockpool, 'view' | 'receivePushed'>;
 
 /**
- * Deletes each stored push once the engine has stored or refused its records. A push that cannot be judged without
- * reaching a node is kept.
+ * Deletes each stored push once the engine has stored or refused its records. A push for an unknown pool stays stored
+ * while the device is offline, or may still join that pool.
  */
 export async function applyPushedRecords(
   rockpool: Engine,

@@ -30,7 +30,7 @@ const listeners = new Set<() => void>();
 
 /**
  * The permission is cached, because reading it blocks until the browser's main process answers, and React would read it
- * for each view.
+ * on every render.
  */
 let knownPermission: Permission | undefined;
 
@@ -40,7 +40,7 @@ function subscribe(onChange: () => void): () => void {
     onChange();
   };
   listeners.add(listener);
-  // A permission is changed in the browser's own window, after which the page gets the focus back.
+  // The person changes the permission in the browser's own interface, so it is read again when the page gets the focus.
   for (const type of ['storage', 'focus']) addEventListener(type, listener);
   return () => {
     listeners.delete(listener);
@@ -59,8 +59,8 @@ export function setSetting(name: keyof typeof KEYS, value: string): void {
     );
 }
 
-// The choices `choice` and `text` have a copy in IndexedDB. Browsers write localStorage seconds late, so a phone that
-// kills the browser could otherwise turn notifications off again, or show their texts.
+// The settings `choice` (on or off) and `text` (shown or hidden) are also stored in IndexedDB. Browsers write
+// localStorage seconds late, so if a phone killed the browser, notifications could be off again or show their texts.
 const CHOICES_ROW = 'choices';
 type Choices = Readonly<Record<string, string>>;
 

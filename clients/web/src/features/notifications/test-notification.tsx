@@ -39,8 +39,8 @@ export function TestNotification() {
 }
 
 /**
- * Returns the host name of the browser's push service. The operator needs the name if it is missing from the services
- * that the server may use.
+ * Returns the host name of the browser's push service. If the server is not allowed to use that service, the operator
+ * needs the name to allow it.
  */
 async function pushHost(): Promise<string> {
   const registration = await navigator.serviceWorker.getRegistration();

@@ -24,7 +24,7 @@ export const ownDevices: Feature = {
   ownDetailSections: [OwnPoolDetails],
 };
 
-/** Says what a device that is new in the account is waiting for, unless the wait is over in a moment. */
+/** On a newly added device, says what the first sync is waiting for. Nothing is shown if the sync finishes quickly. */
 function FirstSyncBanner() {
   const { rockpool } = useServices();
   const { me, pools } = useView();

@@ -80,7 +80,6 @@ function presenceInWords({ isThis, online, lastSeenMs }: OwnDeviceView): string 
   return lastSeenMs === undefined ? t('offline') : lastSeenInWords(lastSeenMs, Date.now());
 }
 
-/** The list shows this many transfers at first, and this many more with each press of its button. */
 const TRANSFERS_SHOWN = 20;
 /** The history is polled at this interval, because it is not part of the view and nothing reports its changes. */
 const REFRESH_MS = 2_000;

@@ -110,7 +110,7 @@ function MarkedButton({ pool }: PoolProps) {
   );
 }
 
-/** Shows who must still confirm a message as important and, once it is confirmed, who has seen it. */
+/** Shows which owners can still confirm that a message is important. Once enough have, shows who has seen it. */
 function ImportanceNotice({ entry, tabIndex }: MessageProps) {
   const { importance } = entry;
   const { me, members, sharesSeen, allowed, run } = useMessageContext();
@@ -134,7 +134,7 @@ function ImportanceNotice({ entry, tabIndex }: MessageProps) {
     );
   }
   const { seenBy = [] } = entry;
-  // Automatic read receipts do not count for an edited important message, so everybody gets the button.
+  // Automatic read receipts do not count for an edited important message, so everybody gets the "seen" button.
   const isEdited = entry.kind === 'text' && entry.versions !== undefined;
   const notSeen = notSeenBy(entry, members);
   const parts = [

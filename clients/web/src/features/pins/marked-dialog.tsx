@@ -15,7 +15,6 @@ import './marked.css';
 
 const t = texts('pins', english);
 
-/** The list shows this many messages at first, and this many more with each press of its button. */
 const MARKED_SHOWN = 50;
 
 export function MarkedDialog(props: { readonly pool: PoolView; readonly onClose: () => void }) {
@@ -44,7 +43,7 @@ export function MarkedDialog(props: { readonly pool: PoolView; readonly onClose:
 function Item(props: {
   readonly pool: PoolView;
   readonly entry: Marked;
-  /** The message waits for this person's confirmation. */
+  /** True if this person, as an owner, can still confirm that the message is important. */
   readonly waits: boolean;
 }) {
   const { pool, entry } = props;

@@ -15,7 +15,7 @@ export function marksOf(pool: Pick<PoolView, 'marked' | 'ignored' | 'role' | 'me
   );
   return {
     shown: all.filter((it) => it.isPinned || isImportant(it)),
-    /** Only owners see the messages that still need confirmation. */
+    /** The messages that more owners must confirm before they count as important. Only owners see these. */
     unconfirmed,
     waitingForMe: unconfirmed.filter(({ importance }) => !importance?.userIds.includes(myId)),
   };

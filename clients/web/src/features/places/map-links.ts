@@ -1,5 +1,4 @@
-// Pure functions that build the map links for a place. Nothing is fetched from a map service until somebody follows a
-// link.
+// Builds the map links for a location. Nothing is fetched from a map service until somebody follows a link.
 
 import type { GeoPosition } from './place-text.ts';
 

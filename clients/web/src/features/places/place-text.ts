@@ -2,7 +2,6 @@
 
 import type { Message } from '../../shell/rights.ts';
 
-/** A position in degrees, with the radius within which the device was. */
 export interface GeoPosition {
   readonly latitude: number;
   readonly longitude: number;

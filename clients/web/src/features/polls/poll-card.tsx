@@ -73,7 +73,7 @@ export function Voting(props: {
   const { poll, tabIndex } = props;
   const { error, run } = useAction();
   const id = useId();
-  // The vote is shown before the engine confirms it, and a quick tap on another answer builds on that pending vote.
+  // The vote is shown before the engine confirms it. A quick tap on another answer changes this pending vote.
   const [unsent, setUnsent] = useState<readonly number[]>();
   const [showsAll, setShowsAll] = useState(false);
   const voted = poll.options.flatMap(({ isMine }, place) => (isMine ? place : []));

@@ -1,4 +1,5 @@
-// Draws a poll on the stored screen, in the places where `PollCard` will put it. Nobody can vote here.
+// Draws a read-only poll in the snapshot of the screen that is shown until the engine runs. The layout matches that of
+// `PollCard`, which replaces it.
 
 import './polls.css';
 

@@ -1,5 +1,5 @@
-// The feature that pins and archives a pool from its details, and also mutes it from its menu in the list of pools. The
-// list itself is in `shell/rail/`.
+// The feature that pins, archives and mutes pools. It adds buttons to a pool's details, and a menu to its row in the
+// list of pools. The list itself is in `shell/rail/`.
 
 import type { Feature } from '../../shell/feature.ts';
 import { PlaceButtons, PoolMenu } from './choices.tsx';

@@ -1,5 +1,5 @@
-// The dialog that starts a new pool with some members of this pool, such as a committee. It also lets members carry on
-// if the owners are gone, which nobody can prove.
+// The dialog that starts a new pool with some members of this pool, such as a committee. It is also how members carry
+// on if all owners have vanished: nobody can prove that they have, so nobody can take over the old pool.
 
 import type { Id } from '@rockpool/client-core';
 import { useState } from 'react';

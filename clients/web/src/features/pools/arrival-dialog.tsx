@@ -23,8 +23,8 @@ export function ArrivalDialog({ onClose }: { readonly onClose: () => void }) {
   const [name, setName] = useState('');
   const { busy, error, run } = useAction();
   if (arrival.kind === 'firstAdmin') {
-    // The link may belong to another cluster that has taken over this address. In that case a banner offers to start
-    // anew, so no dialog is shown.
+    // If the device is not online, the link may be from a new cluster at this address, which does not know the account.
+    // A banner then offers to delete the stored data and start again, so no dialog is shown.
     if (server.status !== 'online') return null;
     return (
       <Dialog title={t('hasAccount.title')} onClose={onClose}>

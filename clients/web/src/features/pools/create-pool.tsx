@@ -69,7 +69,7 @@ export function CreatePoolForm(props: {
         if (!created.ok) return;
         const { poolId } = created.value;
         if (!isKept) await rockpool.keepPool(poolId, false);
-        // If this call fails, the mailbox is suggested again when the first message has to wait.
+        // A failure is ignored, because a banner suggests the mailbox again once a message waits for an offline member.
         if (hasMailbox) await setKept(rockpool, { id: poolId }, kept);
         else if (chosen === undefined && !isOnServer) turnOnOnceOffered(rockpool, poolId);
         // A notice tells the person if the server's always-on device does not join.

@@ -1,4 +1,4 @@
-// The feature for creating, joining and changing a pool: its members, invites and rules.
+// The feature for creating and joining a pool, and for changing its members, invites and settings.
 
 import { useDialog } from '../../platform/place/use-place.ts';
 import { useView } from '../../platform/services.ts';
@@ -71,7 +71,7 @@ function Ignoring({ pool }: PoolProps) {
   return Object.keys(pool.ignored).length > 0 && <IgnoredPeople pool={pool} />;
 }
 
-/** This component is not in the `dialogs` slot, because it must keep the last link while the dialog is closed. */
+/** Stays mounted, unlike the components in `dialogs`, so that it keeps the last link while the dialog is closed. */
 function Inviting({ pool }: PoolProps) {
   const { ownPool } = useView();
   const { isOpen, close } = useDialog('invite', pool.role === 'owner' && pool.id !== ownPool?.id);

@@ -1,5 +1,5 @@
-// The banners of a conversation that ask for a second owner, for a new invite link when the old link's welcome has
-// stopped, or for a distinct name. Other banners tell members of a time limit, and owners of a deleted account.
+// Banners above a conversation. They suggest choosing a second owner, replacing an invite link that brings newcomers no
+// new messages, or changing a duplicate name. Others report that messages expire, or that an account is deleted.
 
 import { nameKey, type PoolView } from '@rockpool/client-core';
 import { Link, Timer, UserPlus, Users, UserX, X } from 'lucide-react';
@@ -108,8 +108,8 @@ export function useNamesakeBanner({ id, members, chat }: PoolView): PoolBanner |
 }
 
 /**
- * Only members get this banner: an owner has chosen the time limit, but a member would otherwise find it only in the
- * settings.
+ * Says after how many days the pool's messages are deleted. Owners chose that limit and need no banner, but other
+ * members would find it only in the settings.
  */
 export function useTimeLimitBanner({ id, role, rules }: PoolView): PoolBanner | undefined {
   const [, update] = useReducer((count: number) => count + 1, 0);

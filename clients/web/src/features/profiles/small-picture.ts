@@ -1,4 +1,4 @@
-// Makes the picture of a person or pool from a photo, on this device. The photo's metadata, such as its location, is dropped.
+// Makes the avatar of a person or pool from a photo, on this device. Metadata, such as the location, is dropped.
 
 import { PICTURE_BYTES_MAX } from '@rockpool/protocol';
 import { IMAGE_PIXELS_MAX, type ImageFault, imageFault } from '../../ui/shown-images.ts';

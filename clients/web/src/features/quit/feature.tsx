@@ -1,5 +1,5 @@
-// The feature that quits the agent from its window. It is separate from the features for the window and for shared
-// folders, because its dialog uses components of both.
+// The feature that quits the agent from its window. Its dialog imports from both `window/` and `shared-folders/`, so it
+// is a feature of its own.
 
 import { Power } from 'lucide-react';
 import { isAgentWindow } from '../../platform/adapters/agent-window.ts';

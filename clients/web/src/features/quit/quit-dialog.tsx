@@ -1,4 +1,4 @@
-// Stops the agent from its window, because not every desktop shows the tray.
+// The dialog that quits the agent. The tray icon can do that too, but not every desktop shows tray icons.
 
 import { useCallback, useState } from 'react';
 import { Button } from '../../ui/button.tsx';
@@ -20,7 +20,8 @@ export function QuitDialog({ onClose }: { readonly onClose: () => void }) {
   const read = useCallback(() => askAgent('unsentFolders', { waits: false }), [askAgent]);
   const { value: unsent = [], refresh } = usePolled(read, UNSENT_POLL_MS);
   const quit = async () => {
-    // If folders have unsent changes that the dialog has not shown yet, it lists them and waits for a second click.
+    // Shared folders may have unsent changes that the dialog does not list yet. If so, it lists them instead of
+    // quitting, and the person must click again.
     if (unsent.length === 0) {
       const staying = await run(() => askAgent('unsentFolders', { waits: true }));
       if (!staying.ok || staying.value.length > 0) return refresh();

@@ -1,10 +1,10 @@
-// Builds placeholder rows for the list of pools on a new device, from the list that the account has saved.
+// Builds placeholder rows for the pools that a new device has not downloaded yet, from the account's saved pool list.
 
 import type { ClientView, Me, PoolView } from '@rockpool/client-core';
 
 type Saved = NonNullable<Me['awaitedPools']>[number];
 
-/** The other fields of the newest message are dummies, because a row shows only the message's text and time. */
+/** Dummy fields that complete the entry for a pool's newest message. The row shows only its text and time. */
 const UNKNOWN_ORIGIN = {
   id: '',
   kind: 'text',

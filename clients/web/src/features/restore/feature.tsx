@@ -55,7 +55,7 @@ function Offer() {
   const accept = async () => {
     const done = await run(() => rockpool.setRestorable(true));
     if (done.ok) end();
-    // The dialog says what can be restored, so it also opens if the passkey has returned no secret.
+    // The dialog also opens if the passkey returned no PRF secret, because it explains what can then be restored.
     if (done.ok || done.error.code === 'RESTORE_NO_SECRET') openDialog('restore');
   };
   return (
@@ -80,7 +80,10 @@ function Offer() {
   );
 }
 
-/** `key` is the storage key that remembers that the offer was answered. The offer for each further passkey has its own key. */
+/**
+ * Returns the offer to show, if any. `key` is the storage key that marks it as answered. Each additional passkey needs
+ * its own setup, and so gets its own offer and key.
+ */
 function offerIn({ me, ownPool, pools }: ClientView) {
   if (me?.restore === undefined || me.firstSync || pools.length === 0) return undefined;
   if (ownPool?.backup === undefined) return { text: 'offer', key: ASKED_KEY } as const;

@@ -1,10 +1,11 @@
-// Decides for which of the person's passkeys a prompt on this device could set up or unlock the restore.
+// The data that is saved for restoring an account is encrypted with secrets from its passkeys (WebAuthn PRF). This
+// module finds the passkeys that are worth prompting for, either to set them up or to decrypt the data.
 
 import type { Me } from '@rockpool/client-core';
 
 /**
- * Returns the passkeys that have not failed on this device. `hasOpener` selects those that can already decrypt the
- * saved data, or those that cannot yet.
+ * Returns the passkeys that can decrypt the saved data if `hasOpener` is true, and otherwise those that cannot yet.
+ * Passkeys that have recently returned no PRF secret on this device are left out.
  */
 function untried({ passkeys, restore }: Me, hasOpener: boolean): readonly string[] {
   const { withoutOpener = [], withoutSecret = [] } = restore ?? {};
@@ -13,7 +14,7 @@ function untried({ passkeys, restore }: Me, hasOpener: boolean): readonly string
     .filter((id) => !withoutSecret.includes(id) && withoutOpener.includes(id) !== hasOpener);
 }
 
-/** Returns the passkeys that may be able to restore the person's data after one more prompt. */
+/** Returns the passkeys that cannot decrypt the saved data yet, and for which a prompt could set that up. */
 export function unfinishedPasskeys(me: Me): readonly string[] {
   return me.restore?.isOn && !me.restore.isLocked ? untried(me, false) : [];
 }

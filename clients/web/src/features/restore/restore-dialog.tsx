@@ -1,4 +1,4 @@
-// The dialog that turns restoring on a new phone on or off, and unlocks the saved data.
+// The dialog with the switch that makes the account restorable on a new phone. It also unlocks the saved data.
 
 import type { ActionResult } from '@rockpool/client-core';
 import { useState } from 'react';

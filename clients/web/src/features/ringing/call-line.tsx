@@ -1,4 +1,4 @@
-// The line that a call leaves in the conversation.
+// A call's entry in the conversation, which shows its outcome and duration.
 
 import { PhoneIncoming, PhoneMissed, PhoneOutgoing } from 'lucide-react';
 import { useServices } from '../../platform/services.ts';

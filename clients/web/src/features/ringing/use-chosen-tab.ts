@@ -2,15 +2,15 @@
 
 import { useEffect, useState } from 'react';
 
-/** Returns true in exactly one of the tabs that use this name: the tab that the person turned to last, or else any tab. */
+/** Returns true in exactly one of the tabs that use this name: the one that had the focus last, or else any of them. */
 export function useChosenTab(name: string): boolean {
   const [isChosen, setChosen] = useState(false);
   useEffect(() => {
     const gone = new AbortController();
     const { signal } = gone;
     const ended = new Promise((resolve) => signal.addEventListener('abort', resolve));
-    // Grants are counted, because a tab may steal the lock from itself, and then learns of the loss and of the new
-    // grant in either order.
+    // A counter is used instead of a flag, because a tab may steal the lock from itself. It then learns in either order
+    // that it has lost the lock and that it has got it again.
     let grants = 0;
     const count = (change: number) => {
       grants += change;

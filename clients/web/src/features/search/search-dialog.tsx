@@ -73,8 +73,8 @@ export function SearchDialog(props: {
     setLimit(SEARCH_HITS);
     setLeftAt(undefined);
   };
-  // The results of an empty query are not shown. That query only reads the messages into memory while the person begins
-  // to type.
+  // An empty query is run only so that the engine loads the messages while the person begins to type. Its results are
+  // not shown.
   const isAsked = Object.keys(answer?.query ?? {}).some((it) => it !== 'poolId' && it !== 'limit');
   const result = isAsked ? answer?.result : undefined;
   const hits = shownHits(result, pools);
@@ -264,7 +264,7 @@ interface Answer {
   readonly error?: ActionError;
 }
 
-/** Repeats the search: quickly until all stored messages are read, and then with long pauses. */
+/** Polls the search: quickly until the engine has read all stored messages, and then every `REFRESH_MS`. */
 function useSearch(query: SearchQuery) {
   const { rockpool } = useServices();
   const [answer, setAnswer] = useState<Answer>();

@@ -11,8 +11,8 @@ export interface SearchForm {
   readonly poolId: Id;
   readonly userId: Id;
   /**
-   * The author who was chosen last. The author is kept here because the filter may have known them only from hits that
-   * are no longer shown.
+   * The author who is selected in the filter. A former member may be known only from earlier hits, and without this
+   * copy would vanish from the filter's options.
    */
   readonly chosen?: Author | undefined;
   readonly kind: '' | 'file' | 'text';

@@ -4,8 +4,8 @@ import type { Id } from '@rockpool/client-core';
 import type { Selection } from './selection.ts';
 
 /**
- * Toggles a message. If `listed` has the ids of all messages in order, the whole range from the last toggled message
- * gets the same state.
+ * Selects or deselects a message. For a Shift-click, `listed` has the ids of all messages in order, and every message
+ * between the last toggled one and this one gets the same state.
  */
 export function toggled({ ids, lastId }: Selection, id: Id, listed: readonly Id[] = []): Selection {
   const ends = [listed.indexOf(lastId), listed.indexOf(id)];

@@ -1,5 +1,5 @@
-// The controls for whether the pool's backup keeps a shared folder: the choice when sharing, the question for an older
-// folder, and the setting.
+// The controls for whether a shared folder is included in the pool backup: a switch when the folder is first shared, a
+// question for an older folder without that choice, and a switch in the folder's settings.
 
 import type { FolderRequests } from '@rockpool/client-core/window';
 import { useEffect, useState } from 'react';
@@ -31,7 +31,7 @@ function useFit({ poolId, folder, choice, obeysGitignore = false }: Measured): B
   useEffect(() => {
     let isWanted = true;
     setFit(undefined);
-    // A failure is ignored, because the folder's state later reports anything that does not fit.
+    // A failure is ignored. If the folder turns out to be too large for the backup, its status says so later.
     void ask('backupFit', {
       poolId,
       obeysGitignore,
@@ -98,8 +98,8 @@ export function BackupSwitch({ folder }: Pick<ScreenProps, 'folder'>) {
 }
 
 /**
- * The folder keeps syncing while the question is open. Either answer is stored as a record of the pool, so that the
- * person's other computers do not ask again.
+ * Asks whether to back up the folder, which keeps syncing meanwhile. Either answer is stored as a record of the pool,
+ * so that the person's other computers do not ask again.
  */
 export function BackupQuestion({ folder: { id, poolId } }: Pick<ScreenProps, 'folder'>) {
   const { request, busy, failure } = useRequest();

@@ -97,7 +97,7 @@ export function Conflicts({ folder }: ScreenProps) {
 export function Problems({ folder, show }: ScreenProps) {
   const listed = useList('folderProblems', folder);
   const { request, failure } = useRequest();
-  // The agent refuses a path whose name cannot be shared, so for such a file its directory is shown instead.
+  // The agent refuses to reveal a file whose name is unsupported, so the file's directory is opened instead.
   const showInFolder = (path: string) =>
     request('showFolder', { folder: folder.id, ...(path !== '' && { path }) });
   const isWaiting = listed.page?.rows.some(({ reason }) => reason === 'unavailable');

@@ -1,5 +1,5 @@
-// The feature for shared folders. The agent's window shows the folders of its computer, and a browser accesses them as
-// an on-demand device.
+// The feature for shared folders. The desktop app's window shows the folders that its computer syncs. A browser syncs
+// none: it is an on-demand device, which fetches files only when they are needed.
 
 import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
 import type { Feature, PoolProps } from '../../shell/feature.ts';
@@ -9,8 +9,8 @@ import { useOnDemandBanner } from './on-demand-banner.tsx';
 import { PostedFile, postedFileOf } from './posted-file.tsx';
 
 const Section = isAgentWindow ? inWindow.Section : inBrowser.Section;
-// In a browser, "My devices" shows the section only if it has folders or a backup. Its details have no backup setting,
-// so saying that a folder needs a backup would not help.
+// In a browser, "My devices" hides the section if it has neither folders nor a backup. The section would only say that
+// a folder needs a backup, which cannot be turned on from that pane.
 const InOwnDetails = ({ pool }: PoolProps) =>
   (isAgentWindow || pool.onDemandFolders || pool.backup?.isOn) && <Section pool={pool} />;
 

@@ -15,8 +15,8 @@ export function linkInDialog(dialog: string | undefined): string | undefined {
 }
 
 /**
- * `@` is removed from the file's name, because another member chose the name, and it must not mention anybody in this
- * person's message.
+ * `@` is removed from the file's name. Another member chose the name, and could otherwise make this person's message
+ * @mention somebody.
  */
 export function postedText(name: string, origin: string, place: Place): string {
   return `📄 ${name.replace(/[@\s]+/gu, ' ').trim() || '…'}\n${origin}${pathOf(place)}`;

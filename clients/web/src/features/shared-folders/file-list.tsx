@@ -1,4 +1,4 @@
-// The list of a shared folder's files, both in the agent's window and on an on-demand device.
+// The list of a shared folder's files, both in the desktop app's window and in a browser.
 
 import { ArrowLeft, File, Folder } from 'lucide-react';
 import { type ReactNode, useEffect, useRef } from 'react';

@@ -1,5 +1,5 @@
-// The dialog of one shared folder. It shows how to join the folder, or the folder's overview and the screens to which
-// that leads.
+// The dialog of one shared folder in the agent's window. It offers to join the folder or, once this computer has
+// joined, shows the overview and the screens that open from it.
 
 import { useEffect, useState } from 'react';
 import { usePlace } from '../../platform/place/use-place.ts';
@@ -20,7 +20,7 @@ import { type Browsing, FIRST_TAB } from './tabs.tsx';
 import { t } from './texts.ts';
 import { useFolders } from './use-agent.tsx';
 
-/** A folder with this many files opens on the tab of its files, because the agent needs a noticeable time to list its changes. */
+/** A folder with at least this many files opens on the Files tab, because the Changes tab would be slow to load. */
 const LARGE_FOLDER_FILES = 20_000;
 
 export function FolderDialog({

@@ -1,5 +1,5 @@
-// The section and dialog that lead to a pool's shared folders in a browser. A browser cannot sync a directory, so it is
-// an on-demand device that reads from the computers and the backup.
+// The section and dialog that list a pool's shared folders in a browser. A browser cannot sync a directory, so it
+// fetches files on demand, from the computers that sync the folder or from the pool backup.
 
 import { FolderSync, Plus } from 'lucide-react';
 import { openDialog } from '../../platform/place/use-place.ts';

@@ -1,5 +1,5 @@
-// The banner in a conversation that says that a shared folder is new, or that this device's changes to a folder are not
-// safe yet.
+// The banner in a conversation that announces a new shared folder, or warns that files or changes from this device have
+// not been uploaded yet.
 
 import type { Id, PoolView } from '@rockpool/client-core';
 import { FolderSync, X } from 'lucide-react';
@@ -18,8 +18,8 @@ export function useOnDemandBanner({
   onDemandFolders = [],
 }: PoolView): PoolBanner | undefined {
   const isCovered = usePlace().dialog !== undefined;
-  // The files are read again when a dialog closes, because the folder's dialog may have resolved what the banner
-  // reports.
+  // The list of files that were chosen but never added is read again when a dialog closes, because the person may have
+  // dismissed that list in the folder's dialog.
   const { files } = useUnadded(poolId, onDemandFolders.length > 0 && !isCovered);
   const [, update] = useReducer((count: number) => count + 1, 0);
   const lacking = onDemandFolders.find(({ id }) => files.some(({ folder }) => folder === id));

@@ -18,7 +18,7 @@ export function OnlyCopies({ deviceId }: { readonly deviceId: Id }) {
   const [names, setNames] = useState<readonly string[]>([]);
   useEffect(() => {
     let isWanted = true;
-    // Failures are ignored, because a pool that cannot be opened reports that to the person itself.
+    // Failures are ignored, because a pool that cannot be opened shows its own error.
     void Promise.all(ids.split(',').map((id) => rockpool.foldersOnlyOn(id, deviceId))).then(
       (all) => {
         if (isWanted) setNames(all.flatMap((it) => (it.ok ? it.value : [])));

@@ -45,7 +45,7 @@ function useFolderPlace(name: string, obeysGitignore = false) {
   useEffect(() => {
     let isWanted = name !== '' || place.choice !== undefined;
     if (isWanted) {
-      // A failure is ignored, because sharing or joining then fails for the same reason, and reports it.
+      // A failure is ignored here. Sharing or joining will fail for the same reason, and show the error then.
       void ask('folderPlace', { ...place, name, obeysGitignore }).then((it) => {
         if (isWanted && it.ok) setAnswer({ place, name, found: it.value });
       });
@@ -85,7 +85,7 @@ function useHasAlwaysOn(poolId: string): boolean {
   return members.some(({ devices }) => devices.some(({ kind }) => kind === 'anchor'));
 }
 
-/** The switch is shown only if the pool has an always-on device, or if the switch is already on. */
+/** Sets whether always-on devices store the folder. It is hidden while it is off and the pool has no such device. */
 export function KeptSwitch(props: {
   readonly poolId: string;
   readonly isOn: boolean;

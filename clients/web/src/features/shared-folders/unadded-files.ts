@@ -1,5 +1,5 @@
-// Tracks files that were chosen for a shared folder but not added, because a phone may close the page meanwhile. The
-// names are stored first, so that the next page can say which files are missing.
+// Tracks files that were chosen for a shared folder but never added. A phone may close the page while it adds them, so
+// their names are stored first, and the next page load can say which files are missing.
 
 import type { Id, Rockpool } from '@rockpool/client-core';
 import { useEffect, useState } from 'react';
@@ -10,13 +10,13 @@ const PREFIX = 'folder-';
 let count = 0;
 
 /**
- * Stores the files' names. Resolves to one function for each file, to be called once the file is added or the person
- * knows that it was not.
+ * Stores the files' names. Resolves to one function per file, which deletes the stored name. Call it once the file is
+ * added, or once the person knows that it was not.
  */
 export function storeNames(rockpool: Rockpool, poolId: Id, folder: Id, files: readonly File[]) {
   const noting = files.map(async ({ name }) => {
     const key = `${PREFIX}${PAGE_ID}-${count++}`;
-    // The composer ignores this `note`, because it reads only those that have a `v` field.
+    // The composer's outbox uses the same store, but skips this `note` because it has no `v` field.
     const note = new TextEncoder().encode(JSON.stringify({ folder, name }));
     await rockpool.keepOutgoing(poolId, key, note);
     return () => rockpool.forgetOutgoing(poolId, key);

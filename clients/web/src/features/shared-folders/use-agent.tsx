@@ -18,7 +18,7 @@ import { errorInWords } from './words.ts';
 const RETRY_MS = 1_000;
 /** An open list checks at this interval whether its folder has changed. */
 const POLL_MS = 250;
-/** After each request, the list of a changing folder waits this many times as long as the agent took to answer. */
+/** The pause before a list is requested again is at least the agent's last response time multiplied by this. */
 const REST_FACTOR = 4;
 
 export type JoinedFolder = FolderSummary & Required<Pick<FolderSummary, 'here'>>;

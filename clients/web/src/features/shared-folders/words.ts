@@ -1,5 +1,5 @@
-// Puts the agent's reports about shared folders into words. The agent's own texts are never shown, because they are in
-// English and name commands.
+// Translated texts for what the agent reports about shared folders. The agent's own messages are never shown, because
+// they are in English and refer to the command line.
 
 import type { ActionError } from '@rockpool/client-core';
 import type {
@@ -51,7 +51,7 @@ export function errorOf(code: (typeof CODES)[number] | 'other'): Omit<ActionErro
 }
 
 export function errorInWords(error: ActionError): Omit<ActionError, 'code'> {
-  // The page itself has worded a `DEVICE_FAILED` error, for example when the connection to the agent breaks.
+  // `DEVICE_FAILED` is already translated, because the page creates it, as when the connection to the agent breaks.
   if (error.code === 'DEVICE_FAILED') return error;
   return errorOf(CODES.find((it) => it === (error.code as string)) ?? 'other');
 }
@@ -80,7 +80,7 @@ export function authorInWords({ person, device, isThisDevice }: FolderAuthorship
   return isThisDevice ? t('thisComputer') : computerInWords(person, device);
 }
 
-/** `waiting` is the text that says where this computer's changes wait for the peer. */
+/** `waiting` says where this computer's changes are stored until the peer fetches them: the mailbox or the backup. */
 export function peerInWords(peer: FolderPeer, waiting: string): string {
   const { isConnected, isStopped, isInMailbox, lacks, inStepMs } = peer;
   const hasAll = lacks?.files === 0;

@@ -1,11 +1,12 @@
-// Chooses which last copies of files to suggest for deletion when the device is short of space.
+// Chooses which last copies to suggest for deletion when the device is short of space. A last copy is a file that could
+// be lost for everybody if this device deleted it.
 
 import type { FileEntry, Id, PoolView, Rockpool, StorageView } from '@rockpool/client-core';
 
 type LastCopy = Extract<Awaited<ReturnType<Rockpool['lastCopies']>>, { ok: true }>['value'][number];
 export type Copy = LastCopy & { readonly pool: PoolView; readonly entry: FileEntry };
 
-/** Last copies should leave this fraction of the limit free, so that the next photo does not bring the question back. */
+/** The suggestion leaves this fraction of the storage limit free, so that the next photo does not exceed it again. */
 const HEADROOM = 0.25;
 
 /** Finds the pool that shows each copy, because a private chat may show an entry that another pool stores. */

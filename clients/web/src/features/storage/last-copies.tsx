@@ -155,8 +155,8 @@ function Choice({ copies, storage, onFreed }: Props & { readonly copies: readonl
 }
 
 /**
- * The question gets the focus, because the focused button is gone, and a second key press must not reach the button
- * that deletes.
+ * Focuses the text of the confirmation. The button that had the focus is gone, and a second key press must not hit the
+ * button that deletes.
  */
 function takeFocus(question: HTMLElement | null): void {
   question?.focus();

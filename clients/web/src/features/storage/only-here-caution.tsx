@@ -1,4 +1,4 @@
-// The warning about files of which a step would delete the only copy.
+// The warning that an action would delete the only copy of some files.
 
 import type { Id } from '@rockpool/client-core';
 import { useEffect } from 'react';
@@ -16,13 +16,13 @@ import { useStorage } from './pool-limit.tsx';
 const t = texts('storage', english);
 
 /**
- * Warns before a step that deletes the files of this device, or of all the person's devices, in one pool or in all.
- * `named` is the number of files that another warning already covers.
+ * Warns before an action that deletes the files on this device or, with `without: 'person'`, on all the person's
+ * devices. `poolId` limits it to one pool. `named` is the number of files that another warning already covers.
  */
 export function OnlyHereCaution(props: {
   /**
-   * Called when the files have been counted. The step should wait for this call, because counting takes a moment with
-   * many pools.
+   * Called when the files have been counted, which takes a moment with many pools. The caller should not allow the
+   * action before that.
    */
   readonly onCounted: (isCounted: true) => void;
   readonly poolId?: Id;

@@ -132,8 +132,8 @@ function PoolUses({ storage, pools, onFree }: UseProps & { readonly pools: reado
 }
 
 /**
- * A limit below the current use deletes files. Such a limit must be confirmed, because the arrow keys select every
- * option that they pass.
+ * A limit below the current usage deletes files, so it must be confirmed. Otherwise, moving through the options with
+ * the arrow keys would apply each of them.
  */
 function Limits(props: {
   readonly storage: StorageView;

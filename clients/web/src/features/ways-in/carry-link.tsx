@@ -11,9 +11,9 @@ import { t } from './texts.ts';
 import './carry-link.css';
 
 /**
- * The invite gets into the installed app through the clipboard. iOS copies only cookies into the app's storage, and
- * cookies would reveal the invite to the server. A start URL with the invite would stay in the app's icon, and open the
- * used invite at each start.
+ * The steps that move an invite into the installed app through the clipboard. iOS offers two other ways, and both are
+ * unfit: a cookie would reveal the invite to the server, and a start URL with the invite would stay in the app's icon
+ * and open the used invite at each start.
  */
 export function IntoApp() {
   return (

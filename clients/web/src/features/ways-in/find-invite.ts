@@ -16,10 +16,10 @@ export type FoundInvite =
 
 /** `ownHost` includes the port, as `location.host` does. */
 export function findInvite(pasted: string, ownHost: string): FoundInvite {
-  // Quote marks are removed, because e-mail puts `>` before each quoted line, and a text field turns line breaks into
-  // spaces.
+  // Removes the `>` that e-mail puts before each quoted line. Any whitespace may precede it, because a text field turns
+  // line breaks into spaces.
   const text = pasted.slice(0, PASTED_CHARS_MAX).replace(/\s>+/g, ' ');
-  // The redirects of Outlook and Google have the whole link percent-encoded, with its `#`.
+  // Outlook and Google wrap links in redirect URLs, which percent-encode the whole link, including its `#`.
   const parts = percentDecoded(text).split('#', FRAGMENTS_MAX + 1);
   let found: FoundInvite = { kind: 'none' };
   for (const [at, after] of parts.slice(1).entries()) {
@@ -33,8 +33,8 @@ export function findInvite(pasted: string, ownHost: string): FoundInvite {
 }
 
 /**
- * Joins more and more pieces until the invite decodes, because only decoding tells a piece of the link from the word
- * after it. A link from a newer version is accepted, because the engine explains that case.
+ * Line breaks may have split the link, and only decoding shows where it ends, so pieces are joined one by one until the
+ * invite decodes. A link from a newer version is accepted too, because the engine has an error message for it.
  */
 function inviteAtStart(text: string): string | undefined {
   const pieces = text.split(/\s+/, PIECES_MAX);
@@ -46,7 +46,7 @@ function inviteAtStart(text: string): string | undefined {
     });
 }
 
-/** Some apps show a link without its scheme. */
+/** Returns the host of the URL at the end of `text`. The scheme is optional, because some apps leave it out. */
 function hostAtEnd(text: string): string | undefined {
   const [, ...afterSchemes] = text.split(/https?:\/\//i);
   const address = afterSchemes.at(-1)?.replace(/\s/g, '') ?? text.split(/[\s(<"']/).at(-1);

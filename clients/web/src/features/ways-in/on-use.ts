@@ -1,5 +1,5 @@
-// The components for invite links that need extra steps. They are loaded on first use, because for most people a link
-// just works.
+// The components that help to paste an invite link, or to move it to another app. They are loaded on first use, because
+// most people only need to click the link.
 
 import { contentOnUse } from '../../ui/on-use.tsx';
 

@@ -16,7 +16,7 @@ export const t = texts('computer', english);
 /** The file or folder that the agent saved last, until the person dismisses the banner. */
 export const lastSaved = new Observable<Chosen | undefined>(undefined);
 
-/** The agent's own remedies name commands, so the page has its own texts for the errors that a person is likely to meet. */
+/** The page's texts for the agent's common errors. The agent's own advice refers to the command line. */
 const FAILURES = {
   SAVE_FULL: 'diskFull',
   SAVE_FAILED: 'notSaved',

@@ -1,4 +1,4 @@
-// The screens of the desktop app's first start, which ask the questions of `rockpool open` until an agent runs.
+// The setup screens of the desktop app's first start. They ask what `rockpool open` needs to know to start an agent.
 
 import type { FirstStartFailure, FirstStartStep } from '@rockpool/client-core/window';
 import { type ReactNode, useState } from 'react';
@@ -173,7 +173,7 @@ function GoBack({ answer }: { readonly answer: Answer }) {
   );
 }
 
-/** The agent's own remedies name commands, so the page has its own texts for the errors that a person is likely to meet. */
+/** The page's texts for the agent's common errors. The agent's own advice refers to the command line. */
 const FAILURES = {
   WINDOW_LINK_UNKNOWN: 'noLink',
   WINDOW_NO_SERVER: 'noServer',

@@ -46,7 +46,7 @@ const command = (words: string) => (
   </code>
 );
 
-/** The commands that the texts of the window name. */
+/** The values for the placeholders `open` and `quit` in the translated texts. */
 const COMMANDS = {
   open: command('rockpool open'),
   quit: command('rockpool open --quit'),

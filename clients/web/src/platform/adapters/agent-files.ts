@@ -4,9 +4,9 @@
 import type { AskAgent, ChosenFile } from '@rockpool/client-core/window';
 import { log, logged } from '../log.ts';
 
-/** The agent always keeps a copy of a file below this size, and the copy stays when the original is moved. */
+/** A smaller file is copied instead of being read in place, so it stays available when the original is moved. */
 const IN_PLACE_BYTES_MIN = 4 * 1024 * 1024;
-/** The page needs the whole of a photo or video, to make it smaller and to remove its location. */
+/** A photo or video below this size is read into the page, which shrinks it and removes its location metadata. */
 const PHOTO_BYTES_MAX = 200_000_000;
 
 /**

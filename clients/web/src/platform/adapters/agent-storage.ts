@@ -38,8 +38,8 @@ export class AgentValues implements PageStorage {
   readonly #values: Map<string, string>;
   readonly #onChangedElsewhere: () => void;
   /**
-   * The changes that the agent has not confirmed, by key. They override changes from other windows, which reached the agent
-   * earlier.
+   * This window's changes that the agent has not confirmed, by key. Another window's change to such a key is ignored,
+   * because it reached the agent first and will be overwritten.
    */
   readonly #unsaved = new Map<string, Change>();
   #agent: Pick<EngineClient, 'call'> | undefined;

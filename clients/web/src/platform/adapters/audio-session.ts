@@ -8,7 +8,10 @@ function setType(type: 'auto' | 'playback'): void {
   if (audioSession !== undefined) audioSession.type = type;
 }
 
-/** Returns a function that ends the override. While a microphone is open, the silent switch is already overridden. */
+/**
+ * Lets Web Audio play despite the silent switch, until the returned function is called. The type is left alone while a
+ * microphone is open, because audio plays then anyway.
+ */
 export function overrideSilentSwitch(): () => void {
   if (![...microphones].some(({ readyState }) => readyState === 'live')) setType('playback');
   return () => setType('auto');

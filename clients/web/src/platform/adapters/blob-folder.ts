@@ -3,7 +3,7 @@
 import { BLOB_FOLDER } from './blob-messages.ts';
 import { RESERVE_NAME } from './reserve.ts';
 
-/** The directory handle is requested on every call, because it expires when the browser loses its connection to the files. */
+/** The handle is not cached, because it stops working when the browser loses its connection to the file system. */
 export async function folder(): Promise<FileSystemDirectoryHandle> {
   const root = await navigator.storage.getDirectory();
   return root.getDirectoryHandle(BLOB_FOLDER, { create: true });

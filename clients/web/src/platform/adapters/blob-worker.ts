@@ -13,13 +13,13 @@ const LOCKED_TRIES_MAX = 20;
 const LOCKED_RETRY_MS = 100;
 
 /**
- * These errors mean that another tab has the file open, or that the browser closed the handle. WebKit uses one name for
- * both cases, and UnknownError after it has lost its connection to the files.
+ * These errors mean that another tab has the file open, or that the browser closed the handle. WebKit reports both as
+ * InvalidStateError, and reports UnknownError after it has lost its connection to the file system.
  */
 const RETRYABLE_ERRORS = ['NoModificationAllowedError', 'InvalidStateError', 'UnknownError'];
 
 const handles = new Map<string, FileSystemSyncAccessHandle>();
-/** Files that another tab kept locked. They are opened with a single try, without waiting. */
+/** Files that another tab still had locked after all retries. Later attempts to open them are not retried. */
 const lockedElsewhere = new Set<string>();
 /** Requests for one file run one after another, because a file can have only one handle. */
 const queues = new KeyedQueues();
@@ -93,7 +93,7 @@ async function read(name: string, offset: number, length: number): Promise<Uint8
   }
 }
 
-/** Returns a file that another tab has locked as a File, which can still be read. Throws `cause` if the file is not locked. */
+/** Falls back to a read-only File, which works while another tab holds the lock. Otherwise rethrows `cause`. */
 async function fileIfLocked(name: string, cause: unknown): Promise<File> {
   if (!lockedElsewhere.has(name)) throw cause;
   return (await (await folder()).getFileHandle(name)).getFile();
@@ -135,7 +135,7 @@ async function open(
   return handle;
 }
 
-/** Opens a file, and waits a limited time for the previous tab to release it, because a suspended tab may never do so. */
+/** Retries while another tab has the file open. The retries are limited, because a suspended tab may never close it. */
 async function openWithRetries(
   name: string,
   create: boolean,

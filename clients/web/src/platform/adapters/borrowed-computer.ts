@@ -26,8 +26,8 @@ export function pageStorage(): PageStorage {
 let lockedStorage: PageStorage | undefined;
 
 /**
- * Replaces localStorage as the page's storage. An ordinary browser encrypts drafts, a locked browser also encrypts
- * settings, and an agent's window stores both in the agent.
+ * Replaces localStorage as the page's storage. The replacement normally encrypts drafts. With the passkey lock on, it
+ * also encrypts settings. In an agent's window, it stores both in the agent.
  */
 export function setPageStorage(storage: PageStorage): void {
   lockedStorage = storage;

@@ -1,4 +1,4 @@
-// Types for the storage that the page opens in a browser, with or without the lock.
+// Types for the page's storage in a browser, with or without the lock, which encrypts all stored data with a passkey.
 
 import type { StorePort } from '@rockpool/client-core';
 import type { BrowserBlobs } from './blobs.ts';
@@ -16,8 +16,8 @@ export interface OpenedLock extends Lock {
   /** Number of files that are not encrypted, because the disk is full. */
   readonly openFiles: number;
   /**
-   * Resolves to true while the device still has its keys from before the lock. Those keys stay readable until a server
-   * has accepted new ones.
+   * Resolves to true while the device still has the keys from before the lock was turned on. They cannot be encrypted,
+   * so they stay exposed until a server has accepted new ones.
    */
   hasExposedKeys(): Promise<boolean>;
 }

@@ -5,7 +5,7 @@ import type { DBSchema, IDBPDatabase } from 'idb';
 import { openIndexedDb } from '../indexed-db.ts';
 
 export const DATABASE = 'rockpool';
-/** This database stores the encrypted rows of a locked browser. */
+/** This database stores the rows, encrypted, while the browser is locked with a passkey. */
 export const LOCKED_DATABASE = 'rockpool-locked';
 /**
  * The row with this key says how to unlock a locked browser. The key cannot collide with the engine's row keys, which

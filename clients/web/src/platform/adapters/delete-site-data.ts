@@ -32,7 +32,7 @@ export async function deleteSiteData(): Promise<void> {
  * if no server delivers the page.
  */
 export async function openClearedPage(isAccountClosed: boolean): Promise<'reloading' | 'offline'> {
-  // The person is told if no server answers.
+  // A failed request becomes the result 'offline' below, which is shown to the person.
   const answer = await fetch(CLEARED_PAGE, { method: 'HEAD' }).catch(() => undefined);
   // A secret link, such as an invite link, is kept because it is still usable. The URL of a pool is dropped.
   const link = isSecretLink(location.hash) ? location.hash : '';

@@ -1,6 +1,6 @@
-// Encrypts drafts and invites in localStorage, with a key in a database whose files are deleted on sign-out. Chromium
-// keeps the localStorage of all sites in one log, where a removed value stays readable for a long time, even after
-// Clear-Site-Data.
+// Encrypts drafts and invites in localStorage, so that signing out can erase them by deleting the key's database.
+// Removing the values is not enough: Chromium keeps the localStorage of all sites in one log file, where a removed
+// value stays readable for a long time, even after Clear-Site-Data.
 
 import { xchacha20poly1305 } from '@noble/ciphers/chacha.js';
 import { managedNonce } from '@noble/ciphers/utils.js';

@@ -66,8 +66,8 @@ export async function readWhole(
 }
 
 /**
- * Detects a change with a read, because browsers refuse to read a file that has changed since it was chosen. Data that
- * was derived from the file before the change must not be sent either.
+ * Tries to read one byte, which browsers refuse if the file has changed since it was chosen. Data that was already
+ * derived from the file is then stale, and must not be sent.
  */
 export function isUnchanged(file: File): Promise<boolean> {
   const reading = file.slice(0, 1).arrayBuffer();

@@ -3,15 +3,15 @@
 import type { HttpPort, HttpRequest } from '@rockpool/client-core';
 
 /**
- * A dead connection is often reported twice. The second report is ignored for this long, because it would switch back
- * to the dead connection.
+ * `renewConnections` alternates between two connections, and is often called twice for one dead connection. Calls
+ * within this time after a switch are ignored, because they would switch back to the dead one.
  */
 const RENEWAL_PAUSE_MS = 20_000;
 
 /**
- * Toggling this flag moves requests to another connection, because requests with and without credentials never share
- * one (https://fetch.spec.whatwg.org/#connections), and Rockpool uses no cookies. A page cannot close its connections,
- * and Chromium needs 20 seconds or more to give up a dead HTTP/2 connection.
+ * Toggled to get off a dead HTTP/2 connection, which a page cannot close and Chromium needs 20 seconds or more to drop.
+ * Requests with and without credentials never share a connection (https://fetch.spec.whatwg.org/#connections), and
+ * either kind works, because Rockpool uses no cookies.
  */
 let omitsCredentials = false;
 let renewedMs = -Infinity;

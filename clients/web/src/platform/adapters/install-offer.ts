@@ -32,7 +32,7 @@ export function canInstall(): boolean {
   return offer !== undefined;
 }
 
-/** Resolves to true if the person agreed to install the app. If the person declined, the browser makes a new offer. */
+/** Resolves to true if the person installs the app. Otherwise the browser fires `beforeinstallprompt` again. */
 export async function install(): Promise<boolean> {
   const asked = offer?.prompt();
   offer = undefined;

@@ -4,7 +4,7 @@ import type { Database } from './database.ts';
 
 /** Stores CryptoKey pairs. Private keys are not extractable, so their bytes are never available here. */
 export function browserKeyStore(database: Database) {
-  /** Key pairs are cached, because reading a pair costs more than signing with it, and a broadcast signs 25 times a second. */
+  /** A cache, because loading a pair costs more than signing with it, and a live broadcast signs 25 times a second. */
   const found = new Map<string, CryptoKeyPair>();
   return {
     async get(name: string) {

@@ -1,5 +1,5 @@
-// Reads a large file in place if a copy does not fit into the browser's storage. With a file handle, the file stays
-// readable after a reload, as far as the browser permits. Without a handle, only the current page can read it.
+// Reads a large file from the person's disk (the "original") if a copy does not fit into the browser's storage. With a
+// file handle, it stays readable after a reload, as far as the browser permits. Otherwise only this page can read it.
 
 import type { FileSource } from '@rockpool/client-core';
 import type { BrowserBlobs } from './blobs.ts';
@@ -99,7 +99,7 @@ function linkTo({ handle, size, lastModified }: StoredOriginal): Link {
   };
 }
 
-/** Only a failed read shows that one of a folder's files has changed, so the failure is remembered. */
+/** For a folder's archive, only a failed read reveals that a file has changed. The link stays broken from then on. */
 function linkWhileUnchanged(content: Content): Link {
   if (content instanceof File) return async () => content;
   let isChanged = false;

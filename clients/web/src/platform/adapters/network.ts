@@ -36,7 +36,7 @@ export function watchReturn(
   return () => page.removeEventListener('visibilitychange', onVisibilityChange);
 }
 
-/** The members that are used of the Network Information API, which only Chromium has. */
+/** The part of the Network Information API that is used here. Only Chromium has this API. */
 interface Connection extends EventTarget {
   readonly type?: string;
   readonly saveData?: boolean;
@@ -142,8 +142,8 @@ async function gather(urls: readonly string[]): Promise<Gathered> {
 }
 
 /**
- * A device with a public address may get no new candidate from a server that answers. Gathering then ends
- * early and without an error.
+ * On a device with a public address, a STUN server's answer may yield no new candidate. So the server also counts as
+ * having answered if gathering ended in time and without an error.
  */
 function serverMeasurement(url: string, gathered: Gathered | undefined): ServerMeasurement {
   if (gathered === undefined) return { url, answered: false };

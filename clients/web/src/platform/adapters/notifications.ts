@@ -15,9 +15,9 @@ import {
   withNotifications,
 } from '../service-worker/notifications.ts';
 
-/** Ending notifications has a time limit, because unsubscribing may wait for the browser's push service. */
+/** The timeout of `endNotifications`, because unsubscribing may hang on the browser's push service. */
 const END_TIMEOUT_MS = 3_000;
-/** A page that appears later than this after the tap on a notification was opened for another reason. */
+/** A tap on a notification is ignored after this time, because the page was then opened for another reason. */
 const OPENING_MAX_MS = 20_000;
 
 /**

@@ -1,5 +1,5 @@
-// Runs WebAuthn ceremonies. No option comes from a server, because a challenge chosen by a server could be the hash of
-// a statement that the server made.
+// Runs WebAuthn ceremonies. No option comes from a server. A server that chose the challenge could use the hash of a
+// forged statement, and so get the passkey to sign that statement.
 
 import type { Capabilities, PasskeyFailure, PasskeyPort } from '@rockpool/client-core';
 import { findMissingFeature } from './browser-support.ts';

@@ -77,9 +77,9 @@ export function adaptConnection(
 }
 
 /**
- * Resolves after the first ICE candidate, which takes milliseconds, or shortly after gathering has started if only a
- * slow relay is available. Chromium (seen in 153) gathers forever without a result if an offer is rolled back before
- * its first candidate.
+ * A rollback must wait for this promise: if an offer is rolled back before its first ICE candidate, Chromium (seen in
+ * 153) gathers forever without a result. Resolves at the first candidate, which takes milliseconds, or shortly after
+ * gathering has started if only a slow relay is available.
  */
 function firstCandidate(connection: RTCPeerConnection): Promise<void> {
   return new Promise((resolve) => {
@@ -94,10 +94,9 @@ function firstCandidate(connection: RTCPeerConnection): Promise<void> {
 }
 
 /**
- * Chromium (seen in 156) reports a remote peer's channel as open just before the channel can send, and silently drops
- * data that is sent in between. Both steps are one task on the signaling thread (libwebrtc's
- * DataChannelController::OnDataChannelOpenMessage). Reading `canTrickleIceCandidates` waits for that thread, and so for
- * the second step.
+ * Chromium (seen in 156) reports a remote peer's channel as open just before it can send, and silently drops data that
+ * is sent in between. One task on the signaling thread reports the channel and then enables sending (libwebrtc's
+ * DataChannelController::OnDataChannelOpenMessage). Reading `canTrickleIceCandidates` blocks until that task is done.
  */
 function waitUntilSendable(connection: RTCPeerConnection): void {
   void connection.canTrickleIceCandidates;

@@ -12,9 +12,9 @@ const KEY_RANGE_END = '\uffff';
 const OWNER = 'OWNER';
 
 /**
- * This version byte follows the owning tab's id, and shows whether the stored pool summaries can be trusted. Releases
- * up to 0.3.0 write no such byte, and change pools without updating their summaries. Release 0.4.0 writes 1, and keeps
- * the stored screen in a summary when the person blocks somebody or is removed.
+ * The version byte after the tab's id in the OWNER row. If it is missing or differs, the stored pool summaries may be
+ * stale. Releases up to 0.3.0 write no byte, and change pools without updating their summaries. Release 0.4.0 writes 1,
+ * and leaves the picture of the first screen in a summary when the person blocks somebody or is removed.
  */
 const OWNER_FORM = 2;
 const OWNER_ID_BYTES = 16;
@@ -63,7 +63,7 @@ function storeOf(database: Database, owner: Uint8Array, former?: Uint8Array): St
       try {
         if (reading !== undefined) return ask(reading);
       } catch {
-        // The shared transaction has ended, which only a failed request can show. Any other failure occurs again below.
+        // The shared transaction has ended, which can only be found out by trying it. Any other error recurs below.
       }
       reading = beginTransaction(open, 'readonly').store;
       const begun = reading;

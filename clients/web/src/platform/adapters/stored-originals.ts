@@ -1,5 +1,5 @@
-// Stores the handles of files that are read in place, in a separate database. Only IndexedDB can store handles, and
-// they cannot be encrypted, so a locked browser has none.
+// Stores the handles of originals: large files that are read from the person's disk instead of being copied. Only
+// IndexedDB can store handles, and they cannot be encrypted, so none are stored while the passkey lock is on.
 
 import { deleteDB, type IDBPDatabase } from 'idb';
 import { openIndexedDb } from '../indexed-db.ts';
@@ -44,8 +44,8 @@ export function forgetOriginals(): Promise<void> {
 }
 
 /**
- * Returns a function that asks for permission to read the originals of this size, or undefined if none needs it. Call that
- * function after a click.
+ * Returns a function that asks for permission to read the originals whose file size is `size`, or undefined if none
+ * needs permission. Call that function from a click handler.
  */
 export async function permissionQuestion(size: number) {
   const asked: Permissions[] = [];

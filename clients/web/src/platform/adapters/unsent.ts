@@ -7,11 +7,14 @@ import { showUnsent } from '../service-worker/notifications.ts';
 import { isIos } from './is-phone.ts';
 import { closeNotifications, notifyingWorker } from './notifications.ts';
 
-/** The delay is long enough to send a text message, and short enough that a hidden page is still running. */
+/**
+ * How long a hidden page waits before it notifies the person of unsent messages. This is long enough to send a text
+ * message, and short enough that the page is not yet suspended.
+ */
 const REMINDER_DELAY_MS = 1_500;
 /**
- * On iOS, the reminder is delayed up to this many more times while a text message is being sent, because WebKit cannot
- * close a notification soon after showing it (WebKit bug 309940).
+ * On iOS, the delay is repeated up to this many times while a text message is being sent. A premature reminder would
+ * stay, because WebKit cannot close a notification soon after showing it (WebKit bug 309940).
  */
 const IOS_DELAYS_MAX = 4;
 
@@ -49,9 +52,9 @@ export function answerWorker(rockpool: Rockpool): () => void {
 }
 
 /**
- * Requests Background Sync when the page is hidden with unsent messages. Reminds the person instead if Background Sync
- * is unavailable, or if the browser is locked, because the service worker cannot decrypt its data. Returns a function
- * that stops watching.
+ * Requests Background Sync when the page is hidden with unsent messages. Shows a reminder instead if Background Sync is
+ * unavailable, or if the passkey lock is on, under which the service worker cannot decrypt the stored data. Returns a
+ * function that stops watching.
  */
 export function watchUnsent(rockpool: Rockpool, isLocked: boolean): () => void {
   const isDue = () => pageVisibility.isHidden() && (isPreparing || rockpool.hasUnsent() === true);

@@ -1,4 +1,4 @@
-// Translates the texts of the engine and the nodes, using the message areas `engine-*`. This module is loaded only
+// Translates the texts of the engine and the nodes with the message catalogs `engine-*`. This module is loaded only
 // together with a translation. An engine text is found by its id. Nodes send no ids, so their English text is matched
 // against patterns.
 
@@ -24,7 +24,7 @@ interface Pattern {
   say(values: Values): string;
 }
 
-/** `english` has the English source messages by area. The returned function leaves a text unchanged if no message matches it. */
+/** `english` has the English catalogs by name. The returned function leaves a text in English if no message matches. */
 export function engineTranslator(
   english: Readonly<Record<string, Readonly<Record<string, string>>>>,
 ): (text: Text) => string {
@@ -46,8 +46,8 @@ export function engineTranslator(
 }
 
 /**
- * Translates a text by its ids. Returns undefined unless the ids reproduce the English text, because another version
- * may use an id differently, and the page reuses the engine's codes for its own errors.
+ * Translates a text by its message ids. Returns undefined if the English messages of those ids differ from the text.
+ * That happens when another version uses an id differently, or the page reuses an engine's code for its own error.
  */
 function identified(byId: ReadonlyMap<string, Pattern>, text: Text): string | undefined {
   const parts = text.wording.flatMap(({ id, values = {} }) => {

@@ -14,8 +14,8 @@ export function hasRightToLeft(text: string): boolean {
 export function isolated(text: string): string {
   if (directionOf(language().tag) === 'ltr')
     return hasRightToLeft(text) ? `\u2068${text}\u2069` : text;
-  // A list or date made of isolated parts has no letter outside them, so it would default to left-to-right. Such a text
-  // gets a right-to-left isolate (U+2067).
+  // U+2068 takes its direction from the first letter outside nested isolates. A list or date made only of isolated
+  // parts has no such letter and would run left to right, so it gets a right-to-left isolate (U+2067).
   return `${text.startsWith('\u2068') ? '\u2067' : '\u2068'}${text}\u2069`;
 }
 

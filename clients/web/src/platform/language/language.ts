@@ -6,7 +6,7 @@ import type { IntlMessageFormat } from 'intl-messageformat';
 /** An ICU message: as written, or as the build has parsed it. */
 export type Message = ConstructorParameters<typeof IntlMessageFormat>[0];
 
-/** The messages of one area by their keys. */
+/** The messages of one area, which is one file in a language's folder, by their keys. */
 export type Catalog = Readonly<Record<string, Message>>;
 
 export interface Language {
@@ -38,7 +38,7 @@ export function translated(text: Text): string {
   return said === text.english && said !== '' ? asEnglish([said]).join('') : said;
 }
 
-/** Without an isolate, a right-to-left page would put the full stop of an English sentence at its start. */
+/** Marks English text as left-to-right. A right-to-left page would otherwise show its full stop at the start. */
 export function asEnglish(parts: unknown[]): unknown[] {
   return directionOf(current.tag) === 'rtl' ? ['\u2066', ...parts, '\u2069'] : parts;
 }

@@ -1,4 +1,5 @@
-// Turns the messages of an area into texts in the language in use. See docs/internals/translating.md.
+// Formats the messages of one file in `messages/` (an "area") in the current language. See
+// docs/internals/translating.md.
 
 import { IntlMessageFormat } from 'intl-messageformat';
 import { hasRightToLeft, isolated } from './isolated.ts';
@@ -33,7 +34,7 @@ export function texts<Key extends string>(
   return Object.assign((key: Key, values?: Values) => parts(key, values).join(''), { parts });
 }
 
-/** Isolates right-to-left texts. Other values stay as they are, because `select` compares them. */
+/** Wraps right-to-left strings in bidi isolates. Other values stay as they are, so that ICU's `select` matches them. */
 function withIsolatedTexts(values: Readonly<Record<string, unknown>>): Record<string, unknown> {
   const entries = Object.entries(values).map(([name, value]) => [
     name,

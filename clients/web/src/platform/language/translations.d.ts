@@ -10,7 +10,7 @@ declare module 'virtual:translations' {
   export const languageNames: readonly (readonly [tag: string, name: string])[];
 }
 
-/** The pseudo-languages, for the gallery. */
+/** The pseudo-locales, which only the gallery of sample screens uses. */
 declare module 'virtual:translations/pseudo' {
   export { translations } from 'virtual:translations';
 }

@@ -1,5 +1,5 @@
-// Keeps the current place and the browser's history in sync. The place changes immediately. `history.back()` is
-// asynchronous, so later changes of the history are queued until it has finished.
+// Keeps the current place (the app's route: pool, message, pane and dialog) and the browser's history in sync. The
+// place changes at once, but `history.back()` is asynchronous, so later history changes wait until it has finished.
 
 import type { Id } from '@rockpool/client-core';
 import { hashOf, isSecretLink, type Place, placeOf } from './place.ts';
@@ -8,7 +8,7 @@ import { hashOf, isSecretLink, type Place, placeOf } from './place.ts';
 interface EntryState {
   /** The fragment of the previous history entry, if this page has made both entries. */
   readonly from?: string | undefined;
-  /** The id of the message at the top of the screen, or `THE_END` at the end of the conversation. */
+  /** The id of the message at the top of the screen, or `CONVERSATION_END` if the list is scrolled to the bottom. */
   readonly topEntry?: Id | undefined;
 }
 
@@ -25,10 +25,7 @@ export class PlaceHistory {
   readonly #window: BrowserWindow;
   readonly #listeners = new Set<() => void>();
   #place: Place;
-  /**
-   * These history changes wait until this page's own `history.back()` has finished. The field is undefined while no
-   * such call is pending.
-   */
+  /** The history changes that wait for this page's `history.back()` to finish. Undefined while none is in progress. */
   #delayed: (() => void)[] | undefined;
   #backTimer: ReturnType<typeof setTimeout> | undefined;
 

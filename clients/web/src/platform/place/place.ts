@@ -1,6 +1,6 @@
-// Parses and builds the URLs of pools, messages and dialogs: `#/pools/POOL/messages/ENTRY?dialog=NAME`. The place is in
-// the fragment, so that no server learns what somebody reads. Fragments that do not begin with `/` are links with a
-// secret, such as invites.
+// Parses and builds the app's routes, called places: `#/pools/POOL/messages/ENTRY?dialog=NAME`. They are in the URL's
+// fragment, so that no server learns what somebody reads. Fragments that do not begin with `/` are links with a secret,
+// such as invites.
 
 import type { Id } from '@rockpool/client-core';
 
@@ -17,7 +17,7 @@ export interface Place {
 /** The page at this path is for borrowed computers and stores nothing. It uses the same fragments as the normal page. */
 export const BORROWED_PAGE = '/borrowed';
 
-/** This fragment opens the page for entering the code of a member nearby. The fragment may continue with `=` and the code. */
+/** Opens the page that receives a text or file from somebody nearby by a short code. `#nearby=CODE` includes it. */
 export const NEARBY_PAGE = '#nearby';
 
 /**
@@ -27,15 +27,15 @@ export const NEARBY_PAGE = '#nearby';
 export const OWN_POOL = 'own';
 
 /**
- * This value is stored instead of an entry id when the reader is at the end of the conversation, because the URL may
- * still name an earlier message.
+ * The saved scroll position at the bottom of a conversation. It needs a value of its own, because without a saved
+ * position the list would scroll to the earlier message that the URL may still name.
  */
 export const THE_END = 'end';
 
 const ADDRESS =
   /^#\/(?:(pools)(?:\/(\w{1,64})(?:\/messages\/([\w-]{1,200}))?(\/details)?)?)?\/?(?:\?dialog=([\w/-]{1,220}))?/;
 
-/** [APP-3] Returns true if a fragment, including its `#`, is an app's request for a pass. */
+/** [APP-3] Returns true if a fragment, including its `#`, is a third-party app's request for access to a pool. */
 export function isAppRequest(hash: string): boolean {
   return hash.startsWith('#app=');
 }

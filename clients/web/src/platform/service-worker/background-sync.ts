@@ -17,7 +17,7 @@ declare const self: ServiceWorkerGlobalScope & SenderScope;
 /** Chromium ends a sync event after three minutes. */
 const SENDING_MAX_MS = 150_000;
 const ASK_MS = 1_000;
-/** A hidden page that has not answered this many questions in a row is considered frozen. */
+/** A hidden page is considered frozen once this many polls about its unsent messages in a row got no answer. */
 const UNANSWERED_MAX = 5;
 
 /**

@@ -7,8 +7,8 @@ const CACHE = 'rockpool-build-';
 const PAGE = '/';
 
 /**
- * Caches a build. Rejects unless all fetched files belong to this build, which may not be so during an upgrade. The
- * browser then tries again later.
+ * Caches a build. Rejects if a server answers with another build's files, as can happen during an upgrade. The browser
+ * then retries the service worker's installation later.
  */
 export async function cacheBuild({ id, entry, files, translations }: Build): Promise<void> {
   const page = await fetch(PAGE, { cache: 'no-cache' });

@@ -5,10 +5,7 @@ import type { MediaPart, MediaQuestion } from './build.ts';
 
 declare const self: ServiceWorkerGlobalScope;
 
-/**
- * Responses can be limited to this size, because a player that asks for the rest of the file asks again after a shorter
- * response.
- */
+/** The largest response. A player that has asked for more simply requests the next range. */
 const PART_BYTES_MAX = 2 * 1024 * 1024;
 const RANGE = /^bytes=(\d+)-(\d*)$/;
 

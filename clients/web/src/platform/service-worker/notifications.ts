@@ -43,7 +43,7 @@ export type NotifiedMessage = Pick<PushPayload, 'kind' | 'poolName' | 'author' |
   readonly call?: PushedCall['state'] | undefined;
   readonly subject?: PushSubject | undefined;
   readonly says?: string | undefined;
-  /** True if the caller has rung too often, or if the person is looking at a page. */
+  /** True if the notification makes no sound, because the caller has rung too often or a Rockpool tab has the focus. */
   readonly isSilenced?: boolean;
 };
 
@@ -61,11 +61,11 @@ export interface Preferences {
   readonly calls?: Readonly<Record<PushedCall['state'], string>>;
   /** The labels of the buttons in the notification of a ringing call. */
   readonly answers?: Readonly<Record<CallAnswer, string>>;
-  /** The labels for each kind of push subject. A label's index is the subject's count minus 1. */
+  /** Labels for what a push is about, such as photos or a voice message. The label for n items is at index n - 1. */
   readonly subjects?: Readonly<Partial<Record<PushSubject['is'], readonly string[]>>>;
-  /** [PUSH-17] Maps the name in a push's `says` field to a fixed sentence in the person's language. */
+  /** [PUSH-17] Translations of the fixed sentences that some pushes carry, by the id in the push's `says` field. */
   readonly sayings?: Readonly<Record<string, string>>;
-  /** The wording for message lines about events, in the person's language. */
+  /** The translated templates for messages about calendar events. */
   readonly eventLines?: LineWords;
   /** This text tells the person that push notifications have stopped. */
   readonly paused?: string;
@@ -82,8 +82,8 @@ export interface State extends Preferences {
   /** The time at which the person was last reminded that the keys will expire. */
   readonly remindedMs?: number;
   /**
-   * The button that the person pressed in a call's notification. The answer is not passed in a URL, because anybody can
-   * send a link.
+   * The button that the person pressed in a call's notification. It is not passed to the page in a URL, because anybody
+   * could then send a link that accepts a call.
    */
   readonly answered?:
     | { readonly poolId?: Id | undefined; readonly entryId: Id; readonly answer: CallAnswer }
@@ -95,8 +95,8 @@ export interface State extends Preferences {
   /** The calls that have rung since a page was last open. */
   readonly rings?: PushedRings;
   /**
-   * The pushes whose records no page has processed yet. The field is undefined in a locked browser, which must not
-   * store records.
+   * The pushes whose records no page has processed yet. Undefined while the passkey lock is on, because the records
+   * would be stored unencrypted.
    */
   readonly pushed?: readonly KeptPush[] | undefined;
 }
@@ -133,12 +133,12 @@ export function targetOf({ pool, entry, poolName, author }: PushPayload, state?:
   return { poolId: (poolName === author && state?.chats?.[device]) || pool, entryId: entry };
 }
 
-/** [PUSH-19] */
+/** [PUSH-19] Returns the pool's name, translated in the case of "My devices". */
 export function titleOf({ pool, poolName }: PushPayload, state?: State): string {
   return pool === state?.ownPool?.id ? state.ownPool.name : poolName;
 }
 
-/** [PUSH-13] A reminder is due once a day during the last days in which opening the page still extends the sign-in. */
+/** [PUSH-13] Shortly before the sign-in expires, the person is reminded once a day to extend it by opening the page. */
 export function isReminderDue({ expiryMs = 0, remindedMs = 0 }: State, nowMs: number): boolean {
   const leftMs = expiryMs - nowMs;
   return leftMs > 0 && leftMs <= REMINDED_BEFORE_EXPIRY_MS && nowMs - remindedMs >= DAY_MS;
@@ -166,7 +166,7 @@ export function showMessage(
   return showUpdate(worker, about, { ...look, title: message.poolName, body });
 }
 
-/** [PUSH-14] */
+/** [PUSH-14] Builds the text of a message's notification in the person's language. */
 function bodyOf(
   message: NotifiedMessage,
   call: string | undefined,
@@ -174,7 +174,7 @@ function bodyOf(
 ) {
   const { kind, poolName, author, subject } = message;
   const said = Object.entries(sayings).find(([name]) => name === message.says)?.[1];
-  // A push carries a new event in the form of the event's poll, whose first line is the question.
+  // A new calendar event arrives as the text of a poll, whose first line describes the event.
   const [line = ''] = message.text.split('\n');
   const own = (said ?? (eventLines && lineInWords(line, eventLines)) ?? message.text)
     .replace(LINK_SECRET, '')
@@ -280,7 +280,7 @@ export function changeState(
   return changeRow(STORE, change);
 }
 
-/** The row with this key stores an `OpenedPlace`. */
+/** The row with this key stores a `ClickedTarget`. */
 export const OPENED_ROW = 'opened';
 
 /** The target of the notification that was clicked last. The target is stored until a page shows it. */

@@ -65,8 +65,8 @@ async function show(worker: ServiceWorkerGlobalScope, bytes: Uint8Array): Promis
   const counted = changeState((before) => before && withPush(before, message?.count ?? 0, push));
   // Without the stored state, the notification is still shown.
   const state = await inTime(counted);
-  // The outdated summary is removed before the notification is shown, because the person may tap it immediately. A
-  // locked browser stores neither records nor screens.
+  // An edit or deletion makes the pool's stored summary stale. It is removed first, because the person may tap the
+  // notification at once. With the passkey lock on, `pushed` is undefined and no screen is stored.
   if (state?.pushed && hasRevision(records)) await inTime(removeSummary(push.pool));
   const about = message ? { ...targetOf(message, state), timeMs: Date.now() } : {};
   if (state !== undefined) setBadge(state.unread);
@@ -77,8 +77,8 @@ async function show(worker: ServiceWorkerGlobalScope, bytes: Uint8Array): Promis
   const callState = call && callNow(call, Date.now(), state?.clockAheadMs);
   const hasRungOften =
     callState === 'ringing' && !(await countRing(`${message?.pool}/${message?.author}`));
-  // A focused page silences the notification. A page that received the message through other members has not confirmed
-  // it to the sender, and so still gets a push.
+  // No sound is needed if a page has the focus. Such a page still gets a push when the message reached it through other
+  // members, because the sender has then had no confirmation.
   const isSilenced = hasRungOften || (await pagesOf(worker)).some(({ focused }) => focused);
   const told = message && {
     ...message,
@@ -127,7 +127,7 @@ async function tellPages(worker: ServiceWorkerGlobalScope, type: string): Promis
   return pages.length > 0;
 }
 
-/** A new subscription is of no use until the members know it, and only a page can tell them. */
+/** Only a page can announce a new push subscription to the members. If none is open, the person is notified instead. */
 async function askForSubscription(worker: ServiceWorkerGlobalScope): Promise<void> {
   const hasPage = await tellPages(worker, SUBSCRIPTION_CHANGED);
   // `pushsubscriptionchange` also fires when the person has revoked the permission to notify.

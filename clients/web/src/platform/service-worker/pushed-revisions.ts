@@ -16,7 +16,7 @@ export function hasRevision(records: readonly WireRecord[]): boolean {
   });
 }
 
-/** Deleting a summary needs no ownership of the store, because a missing summary is rebuilt. */
+/** Normally only the engine's tab writes to the store. This is safe anyway, because a missing summary is rebuilt. */
 export async function removeSummary(poolId: Id): Promise<void> {
   const database = await openDatabase();
   await database

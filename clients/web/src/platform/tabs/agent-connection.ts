@@ -11,13 +11,16 @@ import {
 } from '@rockpool/client-core/window';
 import { logged } from '../log.ts';
 
-/** The admission is stored under this key in sessionStorage, which belongs to one tab and one port, and survives a reload. */
+/** The window's credentials are in sessionStorage, which is private to one tab and one port, and survives a reload. */
 const ADMISSION = 'rockpool-window';
 const TOKEN = /^[0-9a-f]{64}$/;
 
 export interface Admission {
   readonly key: string;
-  /** The proof is undefined while `key` is still the initial token from the URL. */
+  /**
+   * The value that the agent must return for `key`, to show that no other program has taken its port. Undefined while
+   * `key` is still the initial token from the URL.
+   */
   readonly proof?: string;
 }
 
@@ -28,10 +31,7 @@ export interface AgentConnection {
   readonly closed: Promise<number>;
 }
 
-/**
- * Returns the token from the URL, and removes it there, or else returns the stored key. Returns undefined if the page
- * has neither.
- */
+/** Takes the token out of the URL or, after a reload, returns the stored key. Returns undefined if there is neither. */
 export function firstAdmission(): Admission | undefined {
   if (location.hash.startsWith(TOKEN_FRAGMENT)) {
     const key = location.hash.slice(TOKEN_FRAGMENT.length);

@@ -4,11 +4,14 @@
 export const ENGINE_LOCK = 'rockpool-engine';
 export const TAB_CHANNEL = 'rockpool-tabs';
 
-/** The engine's tab sends an announcement when its state changes, and after each `ask`. Every version must keep these fields. */
+/**
+ * The engine's tab broadcasts this when its state changes, and in reply to `ask`. Tabs of different releases read it,
+ * so these fields must never change.
+ */
 export interface Announcement {
   readonly type: 'host';
   readonly protocol: number;
-  /** A random id that is new each time a tab acquires the lock. */
+  /** A random id that is new each time a tab acquires `ENGINE_LOCK`. */
   readonly term: string;
   readonly build: string;
   /**
@@ -16,7 +19,7 @@ export interface Announcement {
    * currently deliver.
    */
   readonly loadedMs: number;
-  /** `alone` means that the tab accepts no clients, because the browser is locked or its data is being changed. */
+  /** `alone` means that no other tab may use the engine: the passkey lock is on, or stored data is being changed. */
   readonly state: 'starting' | 'open' | 'alone';
 }
 

@@ -56,10 +56,7 @@ export class ClientTab extends EngineClient {
     });
   }
 
-  /**
-   * Pings the engine's tab, and returns false if a message was lost. The answer reveals a loss even if nothing else is
-   * being sent.
-   */
+  /** Returns false if the connection has lost a message. Sends a ping, so that a loss is noticed while idle too. */
   check(): boolean {
     if (this.view() === undefined) return ++this.#checksWithoutView <= CHECKS_WITHOUT_VIEW_MAX;
     // A failed ping is ignored, because the connection closes itself if the other tab has gone.

@@ -87,8 +87,8 @@ export class TabRockpool<Used extends Backend> {
   }
 
   /**
-   * Takes over the engine, and waits until it has tried to connect. Before that attempt, the engine would answer that
-   * no server can be reached.
+   * Takes over the engine, and waits for its first attempt to connect to a server. An action that ran earlier would
+   * fail as if the servers were unreachable.
    */
   async #takeOver(): Promise<void> {
     const before = this.#backend;

@@ -12,18 +12,18 @@ import { TabRockpool } from './tab-rockpool.ts';
 /** A visible client tab checks at this interval whether the engine's tab still answers. */
 const ASK_MS = 250;
 /**
- * A client tab takes over the engine after this many unanswered questions. Questions are counted instead of time, so
- * that a client that was itself busy does not blame the engine's tab.
+ * A client tab takes over the engine after this many unanswered pings. Pings are counted instead of time, so that a
+ * client whose own thread was blocked does not mistake that for a frozen engine.
  */
 const UNANSWERED_MAX = 4;
 /**
- * Each time a tab loses the engine, it doubles its limit of unanswered questions, up to this maximum. Otherwise two
- * busy tabs would keep taking the engine from each other.
+ * Each time a tab loses the engine, it doubles the number of unanswered pings that it tolerates, up to this maximum.
+ * Otherwise two busy tabs would keep taking the engine from each other.
  */
 const UNANSWERED_MAX_AT_MOST = 64;
 /**
- * In a locked browser, a tab that reloads misses fewer questions than this. The other tabs wait that long, so that the
- * reloading tab gets the engine back.
+ * With the passkey lock on, only one tab can be used. The others wait for this many unanswered pings, which is longer
+ * than a reload takes, so that a reloading tab gets the engine back.
  */
 const UNANSWERED_IN_RELOAD = 12;
 
@@ -236,8 +236,8 @@ export class Tab<Engine extends TabEngine> {
       return;
     }
     this.#hasMetNewerBuild ||= engineTab.build !== build;
-    // An outdated tab waits as long as possible, because a new build is slow to start, and taking over would only end
-    // this page and lose its attached files.
+    // An outdated tab delays taking over as long as possible. The newer build may only be slow to start, and a takeover
+    // would put this page into the state `outdated`, which loses its attached files.
     if (this.#hasMetNewerBuild) this.#unansweredMax = UNANSWERED_MAX_AT_MOST;
     if (engineTab.protocol !== TAB_PROTOCOL) return void this.#end({ kind: 'outdated' });
     const client = this.#backend;

@@ -1,5 +1,5 @@
-// Provides the engine's API to an agent's window. Unlike a tab, a window cannot take over the engine. So the window
-// keeps an invite itself until the person has answered, and refuses the actions that need the engine in the page.
+// Provides the engine's API to an agent's window. Unlike a tab, a window cannot take over the engine. So it refuses the
+// actions that need the engine in the page, and holds an opened invite itself until the person accepts or dismisses it.
 
 import type { ActionResult, Arrival, ClientView, Rockpool } from '@rockpool/client-core';
 import { ACTION_NAMES, ACTIONS, type Backend } from '@rockpool/client-core/remote';
@@ -38,8 +38,8 @@ export class WindowRockpool {
         // The agent cannot read a browser's file in place, so `original` is dropped and the file is copied.
         if (!('chosenId' in file))
           return remote.offerFile(poolId, { ...file, original: undefined } as typeof file, options);
-        // A read of zero bytes updates the progress display like any other read, and throws if the person has
-        // cancelled.
+        // The caller's `read` also updates the progress bar, and throws if the person has cancelled. The agent reads
+        // the real content, so an empty read is made just for those effects.
         const onProgress = (bytes: number) => file.read(bytes, 0);
         return askAgent('offerChosen', { poolId, id: String(file.chosenId), options, onProgress });
       },

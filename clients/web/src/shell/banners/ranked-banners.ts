@@ -7,7 +7,7 @@ import type { ReactNode } from 'react';
  * is on the screen.
  */
 export const BANNER_PANES = {
-  // A notice ranks first, because it disappears after a few seconds.
+  // The engine's short notices rank first, because they disappear after a few seconds.
   notice: 'page',
   // These banners concern security: somebody may be locked out, or a stranger may be reading.
   refused: 'page',

@@ -36,7 +36,7 @@ export function AddMenu(props: {
   const photos = useRef<HTMLInputElement>(null);
   const [whisperBeside, setWhisperBeside] = useState<DOMRect>();
   const chooseFolder = useFolderPicker((folder) => onChosen?.({ files: [], folders: [folder] }));
-  // The agent's dialog and the browser's file picker are preferred, because they allow reading a file in place. If
+  // The agent's dialog and `showOpenFilePicker` are preferred, because a large file chosen there need not be copied. If
   // `pick` returns undefined, a file input is used instead.
   const pick = async () => {
     if (isTouchScreen()) return undefined;

@@ -20,7 +20,7 @@ class AgentFolder extends ChosenFolder {
     });
     this.#source = measuring.then((measured) => {
       if (!measured.ok) return measured;
-      // `read` returns no data, because the page only makes empty reads, which display the agent's progress.
+      // The agent reads the content. The page calls `read` only to update its progress bar, so no data is needed.
       const read = async () => new Uint8Array(0);
       const size = measured.value.offeredSize;
       return { ok: true, value: { chosenId: id, name, size, mediaType: '', read } };

@@ -9,12 +9,12 @@ import type { Draft } from './draft.ts';
 import { unansweredWhisper } from './unanswered-whisper.ts';
 
 /**
- * Says how a message is created. A `field` message comes from the message field, and uses the field's reply target. An
- * `apart` message is created elsewhere, such as a forward. A `public` message cannot be whispered, such as a poll.
+ * Where a message comes from. `field`: the message field, whose reply target applies. `apart`: elsewhere, as with a
+ * forward. `public`: elsewhere, and it cannot be whispered, as with a poll.
  */
 export type Way = 'field' | 'apart' | 'public';
 
-/** A recent whisper that the next message may answer. */
+/** A recent whisper to the person, to which their next message may be meant as a reply. */
 export interface OpenWhisper {
   readonly id: Id;
   readonly author: MemberView;
@@ -33,14 +33,14 @@ export type AudienceQuestion = { cancel(): void; readonly pool: PoolView } & (
 );
 
 export const audienceQuestion = new Observable<AudienceQuestion | undefined>(undefined);
-/** The whispers after which the person has chosen to write to everybody. */
+/** The received whispers that cause no further warning, because the person has chosen to write to everybody anyway. */
 export const settledWhispers = new Observable<readonly Id[]>([]);
 
 export function settleWhisper({ id }: OpenWhisper): void {
   settledWhispers.set([...settledWhispers.get(), id]);
 }
 
-/** Returns the recent unanswered whisper that the next message might answer in front of everybody, if there is one. */
+/** Returns the recent whisper, if any, that the person might be about to answer in front of everybody by mistake. */
 export function openWhisper(pool: PoolView, draft: Draft, way: Way): OpenWhisper | undefined {
   // A person who is whispering, or replying to a message of the pool, has already chosen the audience.
   if (draft.whisperTo !== undefined || (way === 'field' && draft.replyTo)) return undefined;

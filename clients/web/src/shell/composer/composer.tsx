@@ -57,7 +57,8 @@ export function Composer(props: FieldProps & { readonly outbox: Outbox }) {
   const hasField = mayWrite(pool) || draft.whisperTo !== undefined;
   const hadField = useRef(hasField);
   useEffect(() => {
-    // Focus the text, not the button: the person may still be typing, and a space would press the button.
+    // The person has lost the right to write, and a notice has replaced the field. Focus the notice's text, not its
+    // button: the person may still be typing, and a space would press the button.
     if (hadField.current && !hasField && isFocusLost()) focusFirstOf('.composer-closed p');
     hadField.current = hasField;
   }, [hasField]);

@@ -1,13 +1,13 @@
 // Keeps the text in a pool's message field in sync with the draft that the engine shares between the person's devices.
-// The last text on which field and engine agreed is stored, and shows which side has changed since, even after a
-// reload. If both have changed, the field wins.
+// As in a three-way merge, the last text that both had is stored as a base. It shows which side has changed, even after
+// a reload. If both have changed, the field wins.
 
 import { type Clock, cleanLines, type Id } from '@rockpool/client-core';
 import type { PageStorage } from '../../platform/adapters/borrowed-computer.ts';
 
 /** The text is shared once the person has stopped typing for this long. */
 export const SHARE_DELAY_MS = 600;
-/** For this long after the text was shared, the person still counts as typing, so the text is not replaced. */
+/** For this long after sharing, the person still counts as typing, so no other device's draft replaces the text. */
 export const TYPING_MS = 4_000;
 
 export interface DraftSharingDeps {
@@ -128,7 +128,7 @@ export class DraftSharing {
     try {
       if (draft !== '') storage.setItem(key, draft);
     } catch {
-      // If the agreed draft cannot be stored, the text counts as changed on this device, so it is kept.
+      // Without a stored base, the field's text counts as changed on this device, so it is not overwritten.
     }
   }
 

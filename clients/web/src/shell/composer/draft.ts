@@ -40,8 +40,8 @@ export interface Draft extends Transferred {
   readonly tagged: readonly Id[];
   readonly edit: Edit | undefined;
   /**
-   * The time of the last message that the person sent before writing this text. Drafts stored by earlier releases lack
-   * this time.
+   * The time of the last message that the person sent before writing this text. Later messages show whether the text
+   * was already sent. Drafts stored by earlier releases lack this time.
    */
   readonly afterMs: number | undefined;
   setRecording(recording: Recording | undefined): void;
@@ -78,8 +78,8 @@ export class Drafts {
   readonly #attached = new Map<string, Transferred>();
   readonly #recordings = new Map<string, Recording>();
   /**
-   * Maps a pool's key to the member to whom this tab whispers. The map is in memory, so that another tab cannot change
-   * the recipient while the person types.
+   * The member to whom this tab whispers, by the pool's storage key. The map is in memory, so that another tab cannot
+   * change the recipient while the person types.
    */
   readonly #partners = new Map<string, Id>();
   /** The draft texts that were already stored when this page loaded, by storage key. */
@@ -96,8 +96,8 @@ export class Drafts {
   }
 
   /**
-   * Empties the stored drafts whose text an earlier page has already sent. Call this whenever entries change, because
-   * whispers are loaded late.
+   * Empties the stored drafts whose text was already sent before this page loaded. Call this whenever entries change,
+   * because whispers are loaded later than other messages.
    */
   dropSent(userId: Id, onDropped: (poolId: Id, whisperTo: Id | undefined) => void): void {
     for (const [key, left] of this.#left) {
@@ -168,7 +168,7 @@ export class Drafts {
       }
       if (newText === '') this.#store(`${key}/tagged`, '');
       this.#attached.set(key, newAttached);
-      // Store the partner again for a reload, because another tab may have stopped whispering and cleared it.
+      // Store the whisper's recipient again, so that a reload restores it even if another tab has cleared it.
       if (whisperTo && whisperTo === this.#partners.get(poolKey))
         this.#store(`${poolKey}/open`, whisperTo);
       onChange(newText !== text && whisperTo === undefined);
@@ -234,8 +234,8 @@ export class Drafts {
   #store(key: string, value: string): void {
     this.#unstored.delete(key);
     try {
-      // Use a single write: a browser with a lock persists each write separately, and the page may close between two
-      // writes.
+      // Do not remove the old value before setting the new one. With the passkey lock on, each write is persisted
+      // separately, so the draft would be lost if the page closed in between.
       if (value === '') this.#storage.removeItem(key);
       else if (value !== this.#storage.getItem(key)) this.#storage.setItem(key, value);
     } catch {

@@ -11,7 +11,7 @@ export interface EarlyText {
   readonly userId: Id;
   /** The id of a pool, or of the partner in a private chat. */
   readonly target: Id;
-  /** The pool from which the private chat is being opened. */
+  /** For a private chat that is being opened, the pool that both people share and from which it was started. */
   readonly sharedId?: Id | undefined;
   readonly text: string;
   /** The stored draft with which the field began, and which this text replaces. */
@@ -21,7 +21,7 @@ export interface EarlyText {
 }
 
 export const earlyTexts = new Observable<readonly EarlyText[]>([]);
-/** The target whose `EarlyField` is on the screen. The unsent text for this target stays in that field. */
+/** The pool or chat partner whose `EarlyField` is on the screen. Its text moves to a draft only afterwards. */
 export const earlyTarget = new Observable<Id | undefined>(undefined);
 
 let notes: PageList<EarlyText> | undefined;

@@ -40,7 +40,7 @@ export interface KeptFile {
   readonly isSmaller?: boolean | undefined;
   /** True for a recording for which the person has not pressed Send. */
   readonly isDraft?: boolean | undefined;
-  /** True if the file is still in the composer. The next page erases such a file instead of sending it. */
+  /** True if the person has not pressed Send yet. After a reload, such a file is erased instead of being sent. */
   readonly isAttached?: boolean | undefined;
 }
 
@@ -73,8 +73,8 @@ export interface KeptRecording {
   add(slice: Blob): void;
   address(to: Audience): void;
   /**
-   * Associates the finished file with the stored copy. Sending the file then reuses the copy, so that the next page
-   * finds the recording exactly once.
+   * Associates the finished file with the stored copy. Sending the file then reuses that copy, so that the recording
+   * does not appear twice after a reload.
    */
   finish(file: File): void;
   forget(): void;
@@ -98,8 +98,8 @@ export class KeptFiles {
   readonly #recordingKeys = new WeakMap<object, string>();
   #attached: readonly KeptFile[] = [];
   /**
-   * The metadata that the engine has not stored yet, by key. The metadata is written to the page's storage at once,
-   * because a page may close right after Send.
+   * The file metadata that the engine has not stored yet, by key. It is mirrored to the page's storage at once, because
+   * the page may close right after Send.
    */
   readonly #pending = new Map<string, Row>();
   readonly #pendingNotes: PageList<Row>;

@@ -1,4 +1,4 @@
-// Prepares an attached file or folder and offers it in a pool.
+// Prepares an attached file or folder, and posts it in a pool for the members to download (an "offer").
 
 import type { ActionResult, FileOffer, FilePreview, FileSource } from '@rockpool/client-core';
 import { handleOf } from '../../platform/adapters/file-handles.ts';
@@ -32,8 +32,8 @@ const preparations = new WeakMap<File, { readonly shrinks: boolean; readonly rea
 const thumbnails = new WeakMap<File, Observable<Blob | undefined>>();
 
 /**
- * The observable gives the file's preview once the file is prepared. Showing twenty originals instead would stall the
- * page, and the copying of the files, for seconds.
+ * The observable gives a small preview once the file is prepared. Showing twenty full-size photos instead would stall
+ * the page for seconds, and delay storing their copies.
  */
 export function thumbnailOf(file: File): Observable<Blob | undefined> {
   const observable = thumbnails.get(file) ?? new Observable<Blob | undefined>(undefined);
@@ -81,7 +81,7 @@ export interface Offering {
   onRead(bytes: number, size: number): void;
 }
 
-/** All files are sent through this function. Resolves to undefined if the person declines after a warning about a location. */
+/** Sends any attachment. Resolves to undefined if the person cancels at a warning about location metadata. */
 export async function offerAttachment(
   chosen: Attachment,
   { offer, isCancelled, onRead }: Offering,

@@ -1,5 +1,5 @@
-// Queues the messages and files that were sent from this page but are not in their pool yet. The items stay when
-// another pool is opened. If this page closes, the next page takes over the remaining items.
+// Queues the messages and files that the person has sent but the engine has not stored yet. The items stay when another
+// pool is opened. If this page closes, another tab or the next page load takes them over.
 
 import { SerialQueue } from '@rockpool/async/serial-queue';
 import {
@@ -31,7 +31,10 @@ import { sentSince } from './sent-since.ts';
 import { t } from './texts.ts';
 import type { PageList, TextContent, UnsentText } from './unsent-texts.ts';
 
-/** The code `FILE_CHANGED` makes `OutgoingList` offer to choose the file again. */
+/**
+ * The errors for a file or folder that was lost, because its page closed before a copy was stored. The code
+ * `FILE_CHANGED` makes `OutgoingList` offer to choose the file again.
+ */
 const LOST = {
   file: ownError(t, 'interrupted', 'FILE_CHANGED'),
   folder: Object.assign(ownError(t, 'interrupted'), { isFinal: true } as const),
@@ -62,10 +65,10 @@ export interface OutgoingFile extends OutgoingItem {
   readonly batch: Batch;
   /** The file's place in its album. `captionId` is added once the caption is stored. */
   readonly album?: AlbumPlace | undefined;
-  /** The file's key in `KeptFiles`, which is also the `sendId` of its offer. */
+  /** The file's key in `UnsentFileStore`, which is also the `sendId` of its message. */
   readonly key?: string;
   readonly sentMs?: number;
-  /** Resolves once the file's copy is stored. The file is prepared only afterwards, because copying is more urgent. */
+  /** Resolves once a copy is stored that survives a reload. That is urgent, so shrinking and previews wait for it. */
   readonly kept?: Promise<void> | undefined;
   /** True if the file has yet to be shrunk. */
   readonly isSmaller?: boolean | undefined;
@@ -134,8 +137,8 @@ type Engine = Pick<
 let lastId = 0;
 
 /**
- * The ids of the albums that still have an unsent file, and the ids of their captions. Lost files are ignored, because
- * they will never join their album.
+ * The ids of the albums that still have an unsent file, and the ids of their captions. A file that was lost when a page
+ * closed does not count, because it will never join its album.
  */
 export const unfinishedAlbums = new Observable<readonly Id[]>([]);
 
@@ -148,7 +151,7 @@ export class SendQueue {
   /** Files are read one after another, so that the first files are available early. A file also waits for earlier texts. */
   readonly #files = new SerialQueue();
   #lastText: Promise<unknown> | undefined;
-  /** A photo is prepared while the previous photo is offered. Preparing further ahead would delay the photos that are ready. */
+  /** A photo is prepared while the previous one is being sent. Preparing further ahead would delay that sending. */
   readonly #lastTwoFiles: (Promise<unknown> | undefined)[] = [undefined, undefined];
   readonly #orphans = new SerialQueue();
   #attachedChanges = 0;
@@ -194,14 +197,15 @@ export class SendQueue {
         const all = this.#kept?.keep(placed, batchOptions?.caption, first.resolve);
         const batch = { ...batchOptions, count: files.length };
         for (const file of placed) {
-          // The first offer tells the recipients about the whole album, so the first file waits only for its own copy.
+          // The first file's message announces the whole album, so it is sent as soon as its own copy is stored. The
+          // other files wait for all copies.
           const kept = file.index === 0 ? Promise.race([first.promise, all]) : all;
           void this.#send({ ...file, id: ++lastId, kind: 'file', shareRead: 0, batch, kept });
         }
       },
       retry: ({ error, ...item }) => {
         if (item.kind === 'text') return void this.#queueText(item);
-        // Store the recording's metadata again, so that the next page knows that Send was pressed, and for whom.
+        // Store a recovered recording's metadata again, so that a reload knows that Send was pressed, and for whom.
         const kept =
           error === ORPHANED_RECORDING
             ? this.#kept?.keep([{ key: '', sentMs: 0, ...item }])
@@ -359,7 +363,7 @@ export class SendQueue {
     const isMoved = !isCopy && offered?.ok === false && offered.error.code === 'FILE_CHANGED';
     const copy = isMoved && item.key && (await this.#kept?.copyOf(poolId, item.key));
     if (copy) return this.#sendFile(item, prepared(copy, batch.isSmaller), true);
-    // The person has cancelled the file after its last piece was read.
+    // The person cancelled too late to stop the message, so it is deleted again.
     if (offered?.ok && isCancelled()) void this.#rockpool.retract(poolId, offered.value.entryId);
     if (offered === undefined || offered.ok || isCancelled()) this.#remove(id);
     else this.#update(id, { error: offered.error });

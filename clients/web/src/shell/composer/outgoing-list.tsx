@@ -27,7 +27,6 @@ import { t } from './texts.ts';
 import { useFolderWords } from './use-folder.ts';
 import './outgoing-list.css';
 
-/** Lists the items that are still being sent, and the items that failed. */
 export function OutgoingList(props: {
   readonly items: readonly Outgoing[];
   readonly outbox: Outbox;
@@ -52,7 +51,7 @@ export function OutgoingList(props: {
   );
 }
 
-/** Returns true if both items share a row. A failed file gets its own row, but the lost files of one batch share a row. */
+/** A batch has one row for its pending files, and one for those lost in a reload. Other failed files get their own. */
 function isSentWith(item: Outgoing, other: Outgoing): other is OutgoingFile {
   if (item.kind !== 'file' || other.kind !== 'file') return false;
   if ((item.error || other.error) && !(isLost(item) && isLost(other))) return false;

@@ -8,7 +8,7 @@ const KEY = 'rockpool-photo-size';
 
 type PhotoSize = 'original' | 'smaller';
 
-/** The files that were chosen under "Attach files", which is how people send originals. */
+/** The files that are never shrunk, because they were chosen with "Attach files" and not as photos. */
 export const keepsSize = new WeakSet<object>();
 
 /** The choice made in this page, which applies even if it could not be stored. */

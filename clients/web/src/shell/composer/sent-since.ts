@@ -1,10 +1,10 @@
-// Detects stored texts that have already been sent. Browsers write localStorage seconds late, so a killed browser may
-// still have such a text. Each text is therefore stored with the time of the person's previous message, and is compared
-// with the messages after that time.
+// Detects stored drafts that have already been sent. Browsers write localStorage to disk seconds late, so a sent draft
+// may reappear after the browser was killed. Each draft is therefore stored with the time of the person's previous
+// message, and is compared with the messages after that time.
 
 import type { Entry, Id } from '@rockpool/client-core';
 
-/** Returns an entry's time instead of the clock's, because entry times may be ahead of the clock. */
+/** Returns the time of the person's last text. `Date.now()` would not do, because entry times may be ahead of it. */
 export function lastSentMs(entries: readonly Entry[]): number {
   const last = entries.findLast(({ mine, kind }) => mine && kind === 'text');
   return (last ?? entries[0])?.timeMs ?? 0;

@@ -134,9 +134,9 @@ async function plan(
 }
 
 /**
- * An AVC configuration record names the profile twice: in its header, and in its first parameter set (ISO/IEC
- * 14496-15). Firefox duplicates the first byte of that set, so a player that relies on the record cannot decode the
- * video.
+ * Detects a bug in Firefox, which duplicates the first byte of the first parameter set in an AVC configuration record,
+ * so that some players cannot decode the video. The profile in that set then differs from the profile in the record's
+ * header (ISO/IEC 14496-15).
  */
 export function isValidAvcRecord(record: Uint8Array): boolean {
   return record.length > 9 && record[1] === record[9];

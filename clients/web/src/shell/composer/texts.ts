@@ -5,7 +5,7 @@ import { texts } from '../../platform/language/texts.ts';
 
 export const t = texts('composer', english);
 
-/** The stored screen saves these labels already translated, because it is drawn before the translations are loaded. */
+/** These labels are saved with the picture of the first screen, which is drawn before the translations are loaded. */
 export function earlyLabels() {
   return { field: t('message'), send: t('send'), sending: t('sending') };
 }

@@ -1,19 +1,16 @@
-// Stores the texts that are not in their pool yet, so that they are sent after a reload. The texts are stored at once,
-// because phones close a page without firing an event.
+// Saves sent texts in the page's storage until the engine has them, so that they survive a reload. They are saved at
+// once, because phones close a page without firing an event.
 
 import type { ActionError, EventPlan, Id, NewPoll, SendOptions } from '@rockpool/client-core';
 import { keepIfPossible, keysIn, pageStorage } from '../../platform/adapters/borrowed-computer.ts';
 import { logged } from '../../platform/log.ts';
 
-/**
- * The list of outgoing items shows `text`. If one of the other fields is set, that field is sent instead of a plain
- * text message.
- */
+/** A plain text, unless another field makes it a poll, event, forward or edit. `OutgoingList` always shows `text`. */
 export interface TextContent {
   readonly text: string;
   readonly newPoll?: NewPoll;
   readonly newEvent?: EventPlan;
-  /** The event that `newEvent` posts again. */
+  /** The id of an earlier event, if `newEvent` is a repost of it. */
   readonly copyOf?: Id;
   readonly forward?: { readonly poolId: Id; readonly entryIds: readonly Id[] };
   /** The id of the entry whose text is replaced by `text`. */

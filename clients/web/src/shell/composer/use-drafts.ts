@@ -12,7 +12,7 @@ import { poolTraits } from '../traits.ts';
 import { type Draft, Drafts, moveDraft } from './draft.ts';
 import { DraftSharing } from './draft-sharing.ts';
 
-/** The drafts are kept outside React, so that attached files survive while another tab has exclusive use of the app. */
+/** Lives outside React, so that attached files survive when the app unmounts because another tab has exclusive use. */
 let draftsOfTab: Drafts | undefined;
 
 const changes = new Observable(0);
@@ -89,7 +89,7 @@ export function useDrafts(
         moveDraft(from, () => drafts.of(userId, pool.id, redraw));
     }
   }, [drafts, userId, pools]);
-  // This effect must run after the one above, because the person leaves a replaced pool, which erases its draft.
+  // This must run after the effect above has moved the draft of a replaced pool, because that pool counts as left too.
   useEffect(() => {
     if (leftPoolIds !== undefined) drafts.erase(userId, leftPoolIds);
   }, [drafts, userId, leftPoolIds]);

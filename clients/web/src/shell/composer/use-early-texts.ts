@@ -20,7 +20,7 @@ export function useEarlyTexts(pools: readonly PoolView[], sender: Sender): void 
       earlyTexts.set([...orphaned, ...earlyTexts.get()]);
     return watchOtherPages(() => void storeEarlyTexts().takeOver(takePlaceOf, add));
   }, []);
-  // A layout effect runs before the next keystroke, which goes to the conversation's own field.
+  // A layout effect, so that the text is in the real message field before the next keystroke arrives there.
   useLayoutEffect(() => passOnEarlyTexts(userId, pools, sender));
 }
 
@@ -35,7 +35,7 @@ export function passOnEarlyTexts(
     const isTyped = sendId === undefined && target === earlyTarget.get();
     if (pool === undefined || early.userId !== userId || isTyped) continue;
     const { text: stored, tagged } = draftOf(pool.id);
-    // Another tab may have changed the draft since the early field showed it, and then both texts are kept.
+    // Replace the draft only if no other tab has changed it meanwhile. Otherwise both texts are kept.
     if (stored === early.draft) draftOf(pool.id).write(sendId ? '' : text);
     const draft = draftOf(pool.id);
     // If the person would have to confirm the audience, the text is not sent but becomes a draft, and the notice above

@@ -14,10 +14,7 @@ import { KeptFiles } from './kept-files.ts';
 import { isBeingPrepared, isLasting, type Outbox, SendQueue } from './outbox.ts';
 import { type TextContent, unsentTexts } from './unsent-texts.ts';
 
-/**
- * The map's keys are user ids. The queues are kept outside React, because they continue after another tab has had
- * exclusive use of the app.
- */
+/** The queues by user id. They live outside React, because the app unmounts while another tab has exclusive use. */
 const queuesOfTab = new Map<Id | undefined, SendQueue>();
 
 export function useOutbox(): Outbox {
@@ -38,7 +35,8 @@ export function useOutbox(): Outbox {
     return watchOtherPages(() => void queue.resume(takePlaceOf));
   }, [queue]);
   const items = useObservable(queue.items);
-  // Failed texts of a pool that is gone would be listed nowhere, so retry them in the replacing pool or drop them.
+  // A failed text would be listed nowhere once its pool is gone. Retry it if another pool has replaced that pool, as
+  // with a duplicate private chat, and drop it if the person has left.
   useEffect(() => {
     for (const item of items) {
       if (item.kind !== 'text' || item.error === undefined) continue;

@@ -40,7 +40,7 @@ export function tagsIn(text: string, pool: PoolRights, to: Audience, chosen: rea
   return to.whisperTo ? {} : { mentions: taggedIn(text, pool.members, chosen) };
 }
 
-/** Sends the text and then the files. The files are sent as the reply only if there is no text. */
+/** Sends the text and then the files. In a reply, the files quote the original only if there is no text. */
 function sendDraft(
   pool: PoolRights,
   to: Audience,
@@ -91,7 +91,7 @@ export function useSending(pool: PoolView, draft: Draft, outbox: Outbox) {
   const field = fieldState(pool, draft);
   const saveEdit = (edits: Id) => {
     const { text } = field;
-    // An edit goes to those who have the message, and whispers cannot be edited.
+    // An edit always goes to everybody, because whispers cannot be edited.
     const to = { poolId: pool.id, whisperTo: undefined };
     if (edited?.kind !== 'text' || edited.text !== text) void outbox.sendText(to, { text, edits });
     draft.setEdit(undefined);

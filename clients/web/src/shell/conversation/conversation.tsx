@@ -32,10 +32,7 @@ import { t } from './texts.ts';
 import './conversation.css';
 import './alarm-banner.css';
 
-/**
- * At this width the header fits only a few words. The same holds for the message field if it has the extra buttons of a
- * touch screen.
- */
+/** At this width, the subtitle is shortened. So is the message field's placeholder beside a touch screen's buttons. */
 const NARROW = '(max-width: 480px)';
 const NARROW_PHONE = `${NARROW} and (pointer: coarse)`;
 
@@ -182,7 +179,7 @@ function onlineSummary(
   const count = members.length;
   const online = members.filter((member) => member.online && !member.isMe);
   const others = online.filter(isPresent);
-  // With the mailbox it does not matter that nobody is online.
+  // "Nobody online" is not shown if the pool has the mailbox, which delivers messages anyway.
   if (others.length === 0 && hasMailbox) return t('presenceUnknown', { count });
   if (online.length === 0 && !knowsPresence) return t('presenceUnknown', { count });
   if (online.length === 0) return isShort ? t('short.nobodyOnline') : t('nobodyOnline', { count });
@@ -206,7 +203,7 @@ function devicesSummary(devices: readonly OwnDeviceView[], knowsPresence: boolea
 
 const ICONS = { notice: Info, check: RefreshCw, stop: OctagonAlert } as const;
 
-/** A warning about this pool's chains, styled by its level. */
+/** A security warning about the signed logs of this pool's membership or its members' accounts. */
 export function AlarmBanner({ alarm }: { readonly alarm: Alarm }) {
   const Icon = ICONS[alarm.level];
   return (

@@ -13,7 +13,7 @@ import { poolTraits } from '../traits.ts';
 import { usesMailbox } from './only-here.ts';
 import { t } from './texts.ts';
 
-/** Explains when the history will arrive. If a member is already online, the text must not ask the person to wait for one. */
+/** Says that the history arrives once a member is online or, if one already is, that this device is connecting. */
 export function historyInWords({ members }: PoolView): string {
   return t(members.some((it) => it.online && !it.isMe) ? 'connectingToMembers' : 'historyComes');
 }

@@ -18,7 +18,7 @@ export function hasOnlyHere(pool: PoolView, nowMs: number): boolean {
   const isOwnPool = pool.members.some(({ userId }) => userId === pool.id);
   if (isOwnPool ? others.length === 0 : pool.members.length === 1) return false;
   if (unsentDeletionsIn(pool).some(({ timeMs }) => nowMs - timeMs <= WARNED_MS)) return true;
-  // Any connected device forwards a whispered text, although that device is not counted in `copies`.
+  // A whispered text is safe once any device is connected. That device forwards it, but is not counted in `copies`.
   const isConnected = others.some(({ path }) => path === 'direct' || path === 'relayed');
   const { isUploading } = poolTraits(pool);
   const isOnlyHere = (entry: Message) => {

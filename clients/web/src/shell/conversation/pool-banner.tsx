@@ -42,8 +42,8 @@ export function BannerOfPool(props: {
 const useNoBanner: Slots['poolBanners'][number] = () => undefined;
 
 /**
- * Shows the first banner among `banners` and the results of the features' hooks. The component recurses once per hook,
- * because React hooks may not run in a loop.
+ * Shows the highest-ranking banner among `banners` and those that the features' `hooks` return. The component recurses
+ * once per hook, because React hooks may not run in a loop.
  */
 function FirstBanner(props: {
   readonly pool: PoolView;

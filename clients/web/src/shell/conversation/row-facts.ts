@@ -34,7 +34,7 @@ export interface RowFacts {
   readonly isStatusSpelled?: boolean;
 }
 
-/** `ownDevices` is given only for "My devices". `unfinished` is the value of `unfinishedAlbums`. */
+/** `ownDevices` is given only for "My devices". `unfinished` has the ids of the albums that are still being sent. */
 export function rowFacts(
   pool: PoolView,
   ownDevices: readonly OwnDeviceView[] = [],
@@ -112,7 +112,10 @@ function deviceChanges({ entries, members }: PoolView): ReadonlySet<Entry> {
 
 const STATES: readonly DeliveryStatus['state'][] = ['here', 'left', 'delivered', 'seen'];
 
-/** An unpushed message is still shown as waiting, because people lock their phones as soon as the clock icon disappears. */
+/**
+ * A message keeps its clock icon until its push notifications are sent, because people lock their phones as soon as the
+ * icon disappears, and the recipients would then not be notified.
+ */
 function shownState({ state, isUnpushed, isBackedUp }: DeliveryStatus): DeliveryStatus['state'] {
   if (state === 'here' && isBackedUp) return 'left';
   return isUnpushed ? 'here' : state;
@@ -128,8 +131,8 @@ const NOT_SENT: DeliveryStatus = {
 };
 
 /**
- * Returns the part of a row with the least advanced delivery status, which counts for the whole album. Returns
- * undefined if no part has a status.
+ * Returns the row's entry whose delivery is least advanced, because an album shows the status of its slowest file.
+ * Returns undefined if no entry has a status.
  */
 export function slowestPart(row: Message, pool: PoolView, unfinished: readonly Id[]) {
   if (row.mine && unfinished.includes(row.album?.id ?? row.id))

@@ -1,6 +1,6 @@
-// Keeps row keys stable. When older entries arrive, the list restores the scroll position by the key of the topmost
-// visible row. If the first row is the end of an album or of a run of hidden messages, its id changes then, but its key
-// must stay the same, or the list jumps.
+// Keeps row keys stable, because the list restores its scroll position by the key of the topmost visible row. Loading
+// older entries can extend the first row, if it is an album or a run of hidden messages. That changes the row's id, but
+// its key must stay the same, or the list jumps.
 
 import type { Entry, Id } from '@rockpool/client-core';
 

@@ -1,4 +1,4 @@
-// The banner about devices whose messages may be missing on this device.
+// The banner that names offline devices which may have messages that this device has not received.
 
 import type { Id, PoolView } from '@rockpool/client-core';
 import { X } from 'lucide-react';

@@ -12,7 +12,7 @@ import { takeFoundWords } from './found-words.ts';
 
 /** Saving the position is delayed, because browsers limit how often a page may change its history. */
 const REMEMBER_DELAY_MS = 300;
-/** A page that was opened by a notification gets its message a moment later, from the push or the mailbox. */
+/** How long to wait for the message of a clicked notification, which still has to come from the push or the mailbox. */
 const ARRIVAL_WAIT_MS = { push: 2_000, fetch: 10_000 };
 
 /** An entry to scroll to. */
@@ -25,7 +25,7 @@ export interface Target {
   readonly isUnread?: true;
 }
 
-/** Asks the engine for a target that is older than the view. */
+/** Has the engine load the target if it is older than the loaded entries. Calls `onMissing` if it is not found. */
 export function useShowFrom(
   pool: PoolView,
   target: Target | undefined,
@@ -77,8 +77,8 @@ export function useAddressedEntry(
     // A dialog or a pane opens and closes without moving the list.
     const isCovered = ({ dialog, pane }: Place) => dialog !== undefined || pane !== undefined;
     const isBare = (it?: Place) => it?.poolId === poolId && !isCovered(it) && !it.entryId;
-    // The person can choose the pool again without remounting the conversation: on a narrow screen it stays behind the
-    // list of pools, and on a wide screen its row can be pressed again.
+    // Detects that the person has opened the same pool again, which does not remount the conversation. On a narrow
+    // screen it stays mounted behind the list of pools, and on a wide screen the pool's row can be pressed again.
     const isChosen = last?.pane === 'pools' || (last !== place && isBare(last) && isBare(place));
     const isReopened = isChosen && place.poolId === poolId && unread > 0;
     const isAgain = place.entryId !== undefined && last !== place && !isCovered(place);

@@ -32,8 +32,8 @@ const ROUNDING_PX = 2;
 const ROW_ESTIMATE_PX = 64;
 const OVERSCAN_ROWS = 12;
 /**
- * The virtualizer keeps scrolling towards an index for several frames. Older entries that arrive during those frames
- * change the target's index.
+ * A target stays active for this many frames, because the virtualizer needs that long to scroll to an index, and older
+ * entries that arrive meanwhile change the target's index.
  */
 const STEERING_FRAMES = 10;
 
@@ -136,7 +136,7 @@ function useRows(scroller: RefObject<HTMLElement | null>, entries: PoolView['ent
   });
 }
 
-/** Keeps the target to which the list scrolls once older entries are loaded, unless the person does something else first. */
+/** Holds the pending scroll target, until the list has loaded and reached it, or the person scrolls elsewhere. */
 function useSought(poolId: Id) {
   const { rockpool } = useServices();
   const [sought, setState] = useState<Sought>();
@@ -243,8 +243,8 @@ function useStayAtEnd(
     // scrolled up, unless the list's width has changed.
     const before = latest.current;
     const isResized = before.clientWidth !== 0 && clientWidth !== before.clientWidth;
-    // When one banner replaces another, the list is briefly taller, and the browser lowers scrollTop by the height of
-    // the first banner.
+    // When one banner replaces another, the list is briefly taller, and the browser lowers scrollTop. That must not
+    // count as the reader scrolling up.
     const isNudged =
       clientHeight !== before.clientHeight && before.scrollTop - scrollTop < before.clientHeight;
     const stays = before.atEnd && (scrollTop >= before.scrollTop || isResized || isNudged);
@@ -293,8 +293,8 @@ function isAtEnd({ scrollTop, scrollHeight, clientHeight }: HTMLElement): boolea
 const NEAR_ROWS = 30;
 
 /**
- * `pool.entries` must be the entries of the list. Returns whether entries are missing near the visible rows. Nothing is requested
- * while `visible` is undefined, as when the list is scrolling to an entry.
+ * Loads the entries that are missing near the visible rows, and returns whether there are any. `entries` must be the
+ * list's rows. Nothing is loaded while `visible` is undefined, as when the list is scrolling to an entry.
  */
 function useMissingEntries(
   { id, entries, earlier, hasOlder = false }: PoolView,

@@ -1,5 +1,5 @@
-// Tells the engine which unread messages the person has seen or skipped, and keeps the list from scrolling past the
-// other unread messages.
+// Marks messages as read once the person has seen them or scrolled past them. When a backlog arrives, scrolls back to
+// its first unread message instead of following the end of the list.
 
 import { type Entry, type Id, isUnread, type PoolView } from '@rockpool/client-core';
 import { useEffect, useEffectEvent, useMemo, useRef, useState } from 'react';
@@ -11,7 +11,10 @@ import type { EntryScroll } from './use-entry-scroll.ts';
 const CATCHING_UP_MS = 3_000;
 /** A message older than this counts as missed, even if it arrives while the person is watching. */
 const JUST_WRITTEN_MS = 10_000;
-/** A notification leads to the newest message at once. Earlier messages may still arrive from the mailbox for this long. */
+/**
+ * After a notification has opened the newest message, earlier ones may still arrive from the mailbox. For this long,
+ * they count as skipped instead of unread.
+ */
 const FOLLOWING_MS = 10_000;
 
 export interface Reading {
@@ -24,7 +27,7 @@ export interface Reading {
   readonly below: number;
 }
 
-/** `pool.entries` must be the entries of the list. */
+/** `pool.entries` must be the list's rows, in which albums and hidden messages are already collapsed. */
 export function useReading(pool: PoolView, scroll: EntryScroll, isSeen: boolean): Reading {
   const { entries, unreadRuns } = pool;
   const { rockpool } = useServices();
@@ -76,7 +79,7 @@ export function useReading(pool: PoolView, scroll: EntryScroll, isSeen: boolean)
     const read = screen.lasting(shown);
     if (read.length > 0) rockpool.markShown(pool.id, read);
     if (hasArrived && unreadRuns) rockpool.skipUnread(pool.id, unreadRuns);
-    // A list that follows its end is about to show the messages below, so they do not count as unseen.
+    // At the end, the list scrolls to new messages by itself, so those just below the screen do not count as unseen.
     const unseen = others.find((at) => !isSeen || at < first || (at > last && !atEnd));
     if (unseen !== undefined && !hadUnseen.current) setLine(idAt(unseen));
     hadUnseen.current = unseen !== undefined;
@@ -101,8 +104,8 @@ export function useReading(pool: PoolView, scroll: EntryScroll, isSeen: boolean)
 }
 
 /**
- * Returns a function that is true once each time the person scrolls to the end of the conversation, or writes there. A delayed
- * message that is inserted further up stays unread until the next time.
+ * Returns a function that tells when to skip all unread messages: once each time the person scrolls to the end of the
+ * conversation, or writes there. A delayed message that is inserted further up stays unread until the next time.
  */
 function useArrival({ entries }: PoolView, scroll: EntryScroll) {
   const { atEnd, sought } = scroll;
@@ -123,9 +126,8 @@ function useArrival({ entries }: PoolView, scroll: EntryScroll) {
 }
 
 /**
- * Returns a function that finds the unread messages that arrived live in the given visible rows, while the person was
- * watching the end of the list. Such messages count as read at once, because the next message may push them off the
- * screen.
+ * Returns a function that takes the visible rows, and finds the unread messages that have just arrived in them. These
+ * count as read at once, because the next message may push them off the screen.
  */
 function useWatching(entries: readonly Entry[], unreadIds: readonly (readonly Id[])[]) {
   const [openedMs] = useState(Date.now);
@@ -159,9 +161,8 @@ function useOwnNewest(entries: readonly Entry[]): Id | undefined {
 }
 
 /**
- * Returns a function that says whether the list should scroll back to an unread message above the screen. The answer is
- * yes for messages that continue the conversation where the person left it. The answer is no for a delayed older
- * message, and once the person has scrolled.
+ * Returns a function that says whether the list should scroll back to an unread message above the screen. It should if
+ * the message is newer than the last one that the person has read, unless the person has scrolled in the meantime.
  */
 function useCatchingUp({ entries }: PoolView, scroll: EntryScroll, unread: readonly number[]) {
   const { atEnd, sought } = scroll;

@@ -1,4 +1,4 @@
-// The bars and panels in which calls, broadcasts and the board appear.
+// The bars and panels for live activities: calls, broadcasts and the shared whiteboard.
 
 import type { Id, PoolView } from '@rockpool/client-core';
 import { type ReactNode, useEffect, useLayoutEffect, useRef } from 'react';
@@ -21,7 +21,7 @@ export const POOL_GONE = ownError(t, 'poolGone');
 /** True while a call fills the window, so that the messages behind the call are not marked as read. */
 export const isConversationCovered = new Observable(false);
 
-/** The DOM elements of all mounted `LiveBriefs`. The last element is the topmost on the screen. */
+/** The DOM elements of all mounted `MiniPanels`. The last one covers the others. */
 const briefPlaces = new Observable<readonly HTMLElement[]>([]);
 
 /** Shows one line under a pool's header about a running activity that the person can join. */
@@ -39,7 +39,7 @@ export function LiveBar(props: {
   );
 }
 
-/** Shows a line for each panel in views that hide the panels, so that a microphone is never on unnoticed. */
+/** Shows each running activity as one line wherever its panel is hidden, so that a microphone is never on unnoticed. */
 export function LiveBriefs() {
   return <div className="live-briefs" ref={addBriefPlace} />;
 }
@@ -55,7 +55,7 @@ export function LivePanel(props: {
   /** A line under the title. Screen readers do not announce its changes. */
   readonly facts: ReactNode;
   readonly controls: ReactNode;
-  /** These few controls are shown in `LiveBriefs` as long as the panel's activity runs. */
+  /** The few controls for the one-line version of the panel, which `MiniPanels` shows while the panel is hidden. */
   readonly brief?: ReactNode;
   readonly children?: ReactNode;
 }) {

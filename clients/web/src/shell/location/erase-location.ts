@@ -25,7 +25,7 @@ export interface Erasure {
 /** This many bytes cover the list of brands (`ftyp`) at the start of an ISO base media file. */
 const HEAD_BYTES = 256;
 
-/** No camera writes WebM or Matroska, but a converter copies the position into a tag near the start. */
+/** No camera writes WebM or Matroska, but a converter may copy the GPS position into a tag near the start. */
 const MATROSKA_SIGNATURE = '\x1a\x45\xdf\xa3';
 const MATROSKA_TAGS_BYTES = 16 * 1024;
 
@@ -78,7 +78,7 @@ function begins(head: string, signature: string): boolean {
   return [...signature].every((character, at) => character === '?' || character === head[at]);
 }
 
-/** Phones append further pictures and videos to a photo. `erase` resolves to the end of the photo itself. */
+/** Also erases in the pictures and videos that phones append to a photo. `erase` resolves to the photo's end offset. */
 function withTrailer(erase: (file: Region) => Promise<number>): Eraser {
   return async (file) => file.part(await erase(file)).eraseEmbedded();
 }

@@ -14,8 +14,8 @@ export interface LocationFinding {
 }
 
 /**
- * A file's name or media type never decides what is erased. Both only show that a file with unrecognised content is
- * meant to be a photo.
+ * The content alone decides what is erased. Name and media type only identify a photo in an unknown format, about which
+ * the person must be asked.
  */
 const PHOTO_NAME = /\.(jpe?g|jxl|hei[cf]|hif|avif|webp|png|tiff?|dng|raw)$/i;
 const PHOTO_TYPE = /^image\/(?!svg)/;

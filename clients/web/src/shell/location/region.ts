@@ -13,7 +13,7 @@ const SPARE_WORK_BYTES = 1024 * 1024;
 const READ_COST_BYTES = 32;
 /** Each decoded copy counts as this many extra bytes of work, because every read from a copy waits for the browser. */
 const COPY_COST_BYTES = 16 * 1024;
-/** At most this many segments, boxes, directories and attributes are listed in memory. */
+/** Parsing one file may collect at most this many segments, boxes, directories and attributes in memory. */
 const LISTED_MAX = 100_000;
 /** Edits are limited, because each edit adds a part to the Blob that is sent. A real photo needs a few dozen edits. */
 const EDITS_MAX = 2000;
@@ -131,8 +131,8 @@ export class Region {
   }
 
   /**
-   * Only the outermost file may change its length, because a file that embeds another file has pointers to data after
-   * the embedded file.
+   * Replaces a range with `bytes`. Their lengths may differ only in the outermost file, because resizing an embedded
+   * file would break the offsets that the enclosing file stores.
    */
   write(at: number, bytes: Bytes, replacedLength = bytes.length): void {
     const start = this.part(at, replacedLength).#start;

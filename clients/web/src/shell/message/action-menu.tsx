@@ -126,9 +126,9 @@ function About({ entry }: { readonly entry: Message }) {
 }
 
 /**
- * The menu button is always rendered, for keyboards and screen readers. Only one message's menu button is a tab stop,
- * so that Tab does not lead through the whole history; arrow keys reach the other messages. The other buttons are
- * rendered only for the row under the pointer.
+ * A message's buttons. The menu button is always rendered, for keyboards and screen readers; the others only for the
+ * row that is hovered or was tapped. Only one message's menu button is a tab stop, so that Tab does not lead through
+ * the whole history. Arrow keys reach the other messages.
  */
 export function ActionBar(props: {
   readonly entry: Message;

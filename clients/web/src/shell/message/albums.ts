@@ -44,8 +44,8 @@ export function albumKey(entry: Entry): string | undefined {
 }
 
 /**
- * A file appears a moment before the relation that names its album. Until then, the file joins an incomplete album
- * directly before it.
+ * Guesses the album of a file whose album relation has not arrived yet, which takes a moment. If the previous entry
+ * belongs to an incomplete album, the file is shown in that album.
  */
 function continuedKey(entry: Entry, before: Entry | undefined): string | undefined {
   if (entry.kind !== 'file' || entry.preview || before?.kind !== 'file' || !before.album)
@@ -102,8 +102,8 @@ function rowOf(lead: Message, files: readonly FileEntry[]): Album {
 }
 
 /**
- * Returns true if two deleted entries share one line. Deleted entries no longer name their album, so the album is
- * guessed from their times.
+ * Returns true if two deleted entries seem to be from one album, and so are shown as one line. A deleted entry has no
+ * album id, so this is guessed from the times.
  */
 function isDeletedWith(entry: Entry, next: Entry | undefined): boolean {
   return (

@@ -1,4 +1,4 @@
-// Shortens a long message for its folded display.
+// Shortens a long message, which is shown collapsed until the person presses "Show all".
 
 import { splitAtLinks } from './text-links.ts';
 

@@ -1,6 +1,5 @@
-// Parses a small subset of Markdown. Markup characters count only where they cannot mean anything else, so that sums,
-// paths and pasted code stay as they were typed. Each level of nesting reads each character only a fixed number of
-// times.
+// Parses a small subset of Markdown. Markup characters count only where they cannot mean anything else, so that
+// arithmetic, paths and pasted code stay as they were typed. Each level of nesting is parsed in linear time.
 
 export type Span =
   | { readonly kind: 'plain' | 'code'; readonly text: string }
@@ -133,7 +132,7 @@ function linesBlock(lines: readonly string[]): Block {
   return { kind: 'lines', spans };
 }
 
-/** The text between two markup characters cannot contain the same markup, so the recursion is at most three levels deep. */
+/** `*`, `_` and `~~` cannot be nested inside themselves, so the recursion is at most three levels deep. */
 function spansOf(line: string): Span[] {
   const spans: Span[] = [];
   let end = 0;

@@ -186,8 +186,8 @@ const STATUS_ICONS = {
 };
 
 /**
- * Shows the time and, for an own message, the delivery status. The status icon opens the details, which keyboard users
- * reach through the menu.
+ * Shows the time and, for the person's own message, the delivery status. The status icon opens the details. It is not a
+ * tab stop, because the message's menu has the details too.
  */
 function Stamp({ entry, isTabStop, mark, statusWords, isStatusSpelled }: MessageRowProps) {
   const { run } = useMessageContext();
@@ -255,7 +255,7 @@ function LongText(
   );
 }
 
-/** Within this many frames, even on a busy device, the list measures a resized row and scrolls to follow the row's end. */
+/** The list needs at most this many frames, even on a busy device, to measure a resized row and scroll to it. */
 const SETTLE_FRAMES = 12;
 
 /**

@@ -26,7 +26,7 @@ export function namesInWords(
   return listInWords(count > 0 ? [...names, t('morePeople', { count })] : names);
 }
 
-/** Returns the other members who have not reported seeing the message. They may still have seen it. */
+/** Returns the other members who have sent no read receipt for the message. They may have seen it anyway. */
 export function notSeenBy({ author, seenBy = [] }: Message, members: readonly MemberView[]): Id[] {
   const known = new Set([author.userId, ...seenBy]);
   return members.flatMap(({ userId, isMe }) => (isMe || known.has(userId) ? [] : userId));

@@ -36,7 +36,7 @@ function hereInWords(
   { whisperTo }: Message,
   { copies, awaited, isBackedUp }: DeliveryStatus,
 ): string {
-  // Other devices may carry a whisper, but only the recipient's devices count for its delivery status.
+  // Other members' devices may store a whisper to forward it, but only the recipient's devices count as delivery.
   if (whisperTo !== undefined) return t('mark.notDelivered');
   if (copies === 0) return t(isBackedUp ? 'mark.backedUp' : 'mark.here');
   return awaited.length > 0 ? t('mark.ownDevices') : t('onOtherDevices', { count: copies });

@@ -56,8 +56,8 @@ export function splitAtTags(text: string, people: readonly Named[]): readonly Ta
 }
 
 /**
- * Returns the users whom a text notifies. If several people have a mentioned name and some of them are in `chosen`,
- * only those are notified.
+ * Returns the users whom a text notifies. `chosen` has those whom the author picked from the suggestions. If several
+ * people share a mentioned name and some of them were picked, only those are notified.
  */
 export function taggedIn(text: string, people: readonly Named[], chosen: readonly Id[]): Id[] {
   const tags = proseOf(parseMarkdown(text))

@@ -1,4 +1,5 @@
-// Renders a text that has already been parsed. The stored screen uses this module without loading the parsers.
+// Renders a message's parsed text. It is separate from the parsers, so that the stored picture of the first screen can
+// be drawn without loading them.
 
 import { createElement, Fragment, type ReactNode } from 'react';
 import type { Block, Span } from './markdown.ts';

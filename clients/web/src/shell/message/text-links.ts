@@ -18,10 +18,7 @@ const MAY_HAVE_ADDRESS = /\S@|:\/\/|www\./i;
  */
 const ENDS_ADDRESS = /[“”„‟«»‹›…。、，；：？！（）《》〈〉「」『』【】]|[‘’‚]+$/;
 
-/**
- * Splits a message at its addresses. A name such as "notes.md" is not an address, although the domain could
- * exist.
- */
+/** Splits a text at its web and e-mail addresses. A bare name such as "notes.md" does not count as a web address. */
 export function splitAtLinks(text: string): readonly TextPart[] {
   if (!MAY_HAVE_ADDRESS.test(text)) return text === '' ? [] : [{ start: 0, text }];
   return tokenize(text).flatMap((token) => {

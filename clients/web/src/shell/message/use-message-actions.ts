@@ -115,8 +115,8 @@ function useRun(
     const open: ActionDeps['open'] = (Popup) => {
       // If the action was chosen in the menu, the active element is the button that opened the menu.
       const beside = (opener ?? document.activeElement)?.getBoundingClientRect();
-      // The "more" button is focused so that the focus later returns to it. A row's other buttons disappear when the
-      // pointer leaves.
+      // Focus the row's menu button, so that the focus returns there when the popup closes. The row's other buttons
+      // disappear when the mouse leaves it.
       const row = opener?.closest('.entry');
       row?.querySelector<HTMLElement>('.entry-more button')?.focus({ preventScroll: true });
       setPopup({ Popup, entryId: entry.id, isAlbum: isAlbum(entry), beside });

@@ -9,7 +9,7 @@ export type PreviewKind = 'image' | 'video' | 'audio' | 'pdf' | 'text';
 const IMAGE_BYTES_MAX = 50_000_000;
 const PDF_BYTES_MAX = 200_000_000;
 
-/** None of these types can run scripts or refer to other URLs, as SVG and playlists can. */
+/** The types that can be shown. SVG and playlists are left out, because they can run scripts or load other URLs. */
 const TYPES: readonly (readonly [mediaType: string, endings: string, otherTypes?: RegExp])[] = [
   ['image/jpeg', 'jpg jpeg'],
   ['image/png', 'png'],
@@ -56,8 +56,8 @@ export function isPicture(file: Described): boolean {
 }
 
 /**
- * Returns true for the camera formats JPEG and HEIC. Other formats are used for screenshots and stickers, whose edges,
- * animation and transparency JPEG would spoil.
+ * Returns true for the camera formats JPEG and HEIC, which may be shrunk to a JPEG. Other formats are used for
+ * screenshots and stickers, whose edges, animation and transparency that would spoil.
  */
 export function isPhoto(file: File): boolean {
   const type = shownType(described(file));

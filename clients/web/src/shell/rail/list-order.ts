@@ -21,10 +21,7 @@ export function inListOrder<Pool extends Dated>(pools: readonly Pool[]): readonl
     .map(({ pool }) => pool);
 }
 
-/**
- * Merges a new device's saved rows into the list. These rows are placeholders for pools whose content has not arrived
- * yet. "My devices" stays first.
- */
+/** Adds placeholder `rows` to the list, for pools that a new device has not downloaded. "My devices" stays first. */
 export function withAwaited(
   listed: readonly PoolView[],
   ownId: string | undefined,
@@ -45,8 +42,8 @@ function newestMs(pool: Dated): number {
 }
 
 /**
- * Returns the pool without the requests for private chats that arrived through it, because those requests have their
- * own rows in the list.
+ * A request for a private chat arrives as an entry in a pool that both people share. Returns the pool without those
+ * entries, because each request has its own row in the list.
  */
 export function withoutRequests(pool: PoolView): PoolView {
   const ids = poolTraits(pool).listedApart ?? [];

@@ -1,4 +1,4 @@
-// Renders the list of pools, with the buttons and the status that concern all pools.
+// Renders the "rail": the sidebar with the list of pools, the app-wide buttons and the servers' status.
 
 import { type Entry, type Id, isMinorChange, type PoolView } from '@rockpool/client-core';
 import { Archive, BellOff, Pencil, Pin, Plus, Search, Settings, X } from 'lucide-react';
@@ -277,7 +277,7 @@ const KeptItem = memo(function KeptItem(props: ComponentProps<typeof PoolItem>) 
 });
 
 function entryInWords(entry: Entry | undefined, pool: PoolView, isOwn: boolean): string {
-  // A pool without members can only be a saved placeholder row on a new device.
+  // A pool without members is a placeholder for one that a new device has not downloaded yet.
   if (pool.members.length === 0) return entry?.kind === 'text' ? beginningOf(entry) : t('updating');
   if (entry === undefined) return isOwn ? t('notes') : t('noMessages');
   if (entry.kind !== 'text' && entry.kind !== 'file') return changeInWords(entry);

@@ -115,8 +115,8 @@ async function beginLock(rpId: string, passkeys: readonly Bytes[]): Promise<Conf
 }
 
 /**
- * Any passkey of the account is accepted, so that a lock whose passkey is lost can still be turned off while the page
- * is open.
+ * Asks for a passkey before the lock is turned off. Any passkey of the account is accepted, so that somebody who has
+ * lost the lock's own passkey can still turn the lock off from a page that is already unlocked.
  */
 async function confirmEnd(lock: Lock, allow: readonly Bytes[]): Promise<Confirmed> {
   const challenge = crypto.getRandomValues(new Uint8Array(CHALLENGE_BYTES));
@@ -142,8 +142,8 @@ function Explanation() {
 }
 
 /**
- * Reports a failed conversion. The engine has stopped, so only a reload helps. No data is lost, because the old copy is
- * deleted only after it has been converted.
+ * Reports that encrypting or decrypting the stored data has failed. The engine has stopped, so only a reload helps. No
+ * data is lost, because the old copy is deleted only after it has been converted.
  */
 function Failed() {
   return (
@@ -176,8 +176,8 @@ export function LockSection({ onChange }: { readonly onChange: () => void }) {
   useEffect(() => {
     if (lock === undefined) void mayHaveSecrets().then(setIsPossible);
   }, [lock]);
-  // The check for exposed keys runs again when the devices change, as they do when keys are replaced. The effect then
-  // polls, because the old keys are deleted a moment later.
+  // Exposed keys are device keys that the lock does not encrypt. Replacing them changes the list of devices, which runs
+  // the check again. The effect also polls, because the old keys are deleted a moment after that change.
   const devices = me?.devices;
   useEffect(() => {
     const check = () => void lock?.hasExposedKeys().then(setHasExposedKeys, () => {});

@@ -1,4 +1,4 @@
-// Opens a locked browser: asks for the passkey, and gives the engine storage that encrypts.
+// Unlocks a browser whose stored data is encrypted: asks for the passkey, and returns the storage for the engine.
 
 import type { StorePort } from '@rockpool/client-core';
 import type { ReactNode } from 'react';

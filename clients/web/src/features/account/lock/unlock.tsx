@@ -27,7 +27,7 @@ type State = 'locked' | 'asking' | 'converting' | 'deleting';
 /** The first screen of a locked browser. It shows nothing of the account. */
 export function Unlock(props: {
   readonly record: LockRecord;
-  /** Completes a conversion of the stored data that an earlier page left unfinished. */
+  /** Finishes encrypting or decrypting the stored data, if an earlier page was closed before it was done. */
   readonly convert: (cipher: Lock['cipher'], report: OnProgress) => Promise<void>;
   readonly onOpen: (lock: Lock) => void;
   readonly deleteAll: () => Promise<'reloading' | 'offline'>;

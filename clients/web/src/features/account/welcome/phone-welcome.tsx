@@ -1,4 +1,4 @@
-// The welcome page at the address for phones.
+// The welcome page for a phone that opens Rockpool at an IP address on the local network.
 
 import { rich } from '../../../platform/language/rich.ts';
 import { useServices, useView } from '../../../platform/services.ts';
@@ -11,7 +11,7 @@ import { PairThisDevice } from '../pair-this-device.tsx';
 import { t as phoneText } from './other-texts.ts';
 import { t } from './texts.ts';
 
-/** Passkeys do not work at the address for phones, so the page offers only pairing. */
+/** Browsers allow no passkeys at an IP address, so the page offers only pairing. */
 export function PhoneWelcome() {
   const { rockpool } = useServices();
   const { server, linking, arrival } = useView();

@@ -8,13 +8,13 @@ import { t } from './texts.ts';
 /** [BOX-2] Only servers that keep backups send an answer that matches this schema. */
 const infoSchema = map({ v: uint(), backup: map({ usedPercent: uint() }) });
 const INFO_BYTES_MAX = 1024;
-/** The form waits this long for the server's answer, so that a quick person gets the same default as a slow one. */
+/**
+ * The form cannot be submitted until the server has said whether it keeps backups, or until this time has passed.
+ * Otherwise somebody who submits quickly would get a different default.
+ */
 const ANSWER_WAIT_MS = 5_000;
 
-/**
- * Returns whether a new account is to be restorable, and the switch for that choice. The choice is off if the switch is
- * not shown.
- */
+/** Returns the switch and its value, which is false while the switch is not shown. */
 export function useRestoreChoice(isNeeded: boolean) {
   const [isOn, setOn] = useState<boolean>();
   const [hasAsked, setAsked] = useState(false);

@@ -16,8 +16,8 @@ export function canCreate({ kind }: Arrival, { register }: ServerView): boolean 
 }
 
 /**
- * Whether this device can be paired: not if the cluster has no account yet, and not if this device was about
- * to add another one.
+ * Returns whether to offer pairing with an existing account. It is not offered if the cluster has no account yet, or if
+ * the page was opened with an operator's sign-up link or with the QR code of another new device.
  */
 export function canPair(arrival: Arrival, unclaimed: boolean): boolean {
   return !unclaimed && arrival.kind !== 'firstAdmin' && arrival.kind !== 'newDevice';
@@ -32,8 +32,8 @@ function wordsFor(arrival: Arrival, server: ServerView): WelcomeWords {
   const { unclaimed } = server;
   switch (arrival.kind) {
     case 'firstAdmin':
-      // Operators also make such links for later accounts, and the page cannot tell that a link is used up without
-      // trying it.
+      // The cluster already has accounts, but the link may still be valid: operators also create sign-up links for
+      // later accounts. The page can find out only by trying the link.
       if (server.status === 'online' && !unclaimed) {
         return {
           title: t('operatorLink.title'),

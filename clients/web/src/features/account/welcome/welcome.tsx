@@ -86,7 +86,7 @@ export function Welcome(props: {
       {t(to)}
     </Button>
   );
-  // In another app's web view, the device offers no passkeys, and the page cannot be installed either.
+  // A lack of passkeys suggests that the page runs in another app's web view, where it cannot be installed either.
   const hasPasskeys = view.capabilities.thisDevice;
   const isInWebView = lacksPasskeys || (error?.code === 'PASSKEY_UNAVAILABLE' && !hasPasskeys);
   const isNewcomer = arrival.kind === 'invite' && !signsIn;
@@ -196,8 +196,8 @@ function OtherWays(props: {
 }
 
 /**
- * Returns whether the name is valid, and otherwise focuses the field, which says what is wrong. The check comes first
- * so that nobody writes down a paper key and then has the name refused.
+ * Returns whether the name is valid, and otherwise focuses the field, which says what is wrong. The name is checked
+ * before the paper key is shown, so that nobody writes down a key and then has the name refused.
  */
 function acceptsName(form: HTMLFormElement | null, name: string): boolean {
   if (form?.reportValidity() === false) return false;

@@ -11,7 +11,6 @@ import { t } from '../texts.ts';
 
 export type PanelName = 'shapes' | 'erased' | 'keys';
 
-/** A list shows this many shapes at first, and this many more with each press of its button. */
 const SHAPES_SHOWN = 50;
 const KEYS = [
   'arrows',

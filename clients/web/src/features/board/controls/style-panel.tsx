@@ -87,7 +87,8 @@ function focusEnd(field: HTMLTextAreaElement | null): void {
 }
 
 /**
- * The field lies where the text will be painted. It is scaled as a whole, because Safari zooms in on a field with a small font.
+ * The field lies where the text will be painted. It keeps its font size and is scaled with a transform, because Safari
+ * zooms the page when a field with a small font gets the focus.
  */
 export function TextField(props: {
   readonly editor: Editor;

@@ -1,6 +1,5 @@
-// Copies, cuts and pastes shapes. The copied shapes stay in this page's memory. The system's clipboard gets their texts
-// and a random token, which replaces its previous content and lets a paste detect whether something else was copied
-// since.
+// Copies, cuts and pastes shapes. The copied shapes stay in this page's memory, and the system's clipboard gets only
+// their texts and a random token. A paste compares the token to detect whether something else was copied since.
 
 import { frameOf, middleOf } from '../model/geometry.ts';
 import { newId, type Patch, type Shape, TEXT_LENGTH_MAX } from '../model/shape.ts';
@@ -45,7 +44,7 @@ export function paste(editor: Editor, data: Transfer): void {
     endTyping(editor);
   } else if (mark === copied?.mark) {
     const [fromX, fromY] = middleOf(frameOf(copied.shapes) ?? [0, 0, 0, 0]);
-    // The images' pieces are stored again, because the original records may expire before the copy does.
+    // The data of images is stored again, because the original records may expire before the pasted copy does.
     const pieces = new Map([...copied.pieces].filter(([, piece]) => piece !== undefined));
     addCopies(editor, copied.shapes, [point[0] - fromX, point[1] - fromY], pieces);
   } else editor.set({ problem: 'elsewhere' });

@@ -69,7 +69,7 @@ export function bringToFront(editor: Editor): void {
   if (editor.commit(draftOf(raised))) editor.say(t('said.front'));
 }
 
-/** Sets one part of the style, for new shapes and for the selected ones. */
+/** Sets the colour (`part` 0), the size (1) or the fill (2), for the selected shapes and for new shapes. */
 export function setStyle(editor: Editor, part: 0 | 1 | 2, value: number): void {
   const restyled = (style: Style) => style.with(part, value) as unknown as Style;
   const shapes = editor.selected.map((shape) => {
@@ -135,8 +135,8 @@ export function type(editor: Editor, text: string): void {
 }
 
 /**
- * Closes the text field. The text is stored only if it has changed, and other people's changes to the rest of the shape
- * are kept. A blank text is erased.
+ * Closes the text field, and stores the text if it has changed. If somebody else has moved or restyled the shape
+ * meanwhile, that change is preserved. A blank text is erased.
  */
 export function endTyping(editor: Editor): void {
   const { typing, textBefore } = editor.state;

@@ -63,7 +63,7 @@ export interface Motion {
   readonly draft: Draft;
   /** The pointer's position in board coordinates. */
   readonly pointer?: Point | undefined;
-  /** The pointer was moved with the keyboard, so no mouse pointer shows where it is. */
+  /** True if `pointer` was moved with the keyboard. The board then paints a cursor, as no mouse pointer is there. */
   readonly isKeyboard?: boolean;
   /** The corner at which the selection rectangle began. `pointer` is the opposite corner. */
   readonly selectingFrom?: Point | undefined;
@@ -83,8 +83,8 @@ export class Editor {
   motion: Motion = { draft: NO_DRAFT };
   readonly #store: (patch: Patch) => void;
   /**
-   * The values of the shapes that this page has deleted, by shape id. Undo writes the values again, because their
-   * records have been retracted.
+   * The content of the shapes that this page has permanently deleted, by shape id. Deleting retracts a shape's records,
+   * so undo must write the content again.
    */
   readonly #deleted = new Map<string, Patch>();
   readonly #listeners = new Set<() => void>();
@@ -197,8 +197,8 @@ export class Editor {
         continue;
       }
       this.#deleted.set(id, contentOf(id, get));
-      // The body is written again because the image's pieces may be in somebody else's records. That person's page must
-      // learn which image the deleted shape showed.
+      // The deletion repeats the shape's body, which names its image. The image's data may be in somebody else's
+      // records, and that person's page must learn which image to retract.
       if (imageOf(id, get) !== undefined) patch.set(BODY + id, get(BODY + id));
     }
     this.#store(patch);

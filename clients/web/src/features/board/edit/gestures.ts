@@ -28,7 +28,7 @@ import { beginSelecting, type Gesture, type Press } from './selecting.ts';
 const PLACED_PIXELS = 120;
 const DRAG_PIXELS_MIN = 4;
 const ERASER_CHECKS_MAX = 32;
-/** The eraser's time limit for one move. Where thousands of strokes overlap, the lower ones are left for the next move. */
+/** The eraser's time limit per pointer move. If thousands of strokes overlap, the lower ones wait for the next move. */
 const ERASER_MS_MAX = 50;
 
 /** Returns undefined for the hand tool, which moves the camera. */

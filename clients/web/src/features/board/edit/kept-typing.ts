@@ -17,8 +17,8 @@ interface Typed {
 export class SavedTyping {
   readonly #storage: PageStorage;
   /**
-   * The key is among those of the pool's drafts, so the text is encrypted like a draft, and erased when the person
-   * leaves the pool.
+   * The storage key has the prefix of the pool's message drafts, so the text is encrypted like a draft, and erased when
+   * the person leaves the pool.
    */
   readonly #key: string;
   #kept: Typed | undefined;
@@ -56,7 +56,7 @@ export class SavedTyping {
     const stored = this.#storage.getItem(this.#key);
     if (stored === null || editor.state.typing !== undefined || !editor.state.mayWrite) return;
     const { typing, textBefore }: Typed = JSON.parse(stored);
-    // The page may have ended between storing the shape and removing the draft.
+    // The earlier page may have been closed after it stored the shape, but before it removed the saved text.
     if (isSame(editor.model.get(BODY + typing.id), typing.body)) {
       this.#keep(undefined);
       return;

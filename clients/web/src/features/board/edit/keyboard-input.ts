@@ -48,7 +48,7 @@ const CURSOR_RADIUS_PIXELS = 8;
 const STEPS_PAUSE_MS = 500;
 
 export class KeyboardInput {
-  /** While the space bar is held, a pointer moves the camera. */
+  /** While the space bar is held, dragging pans the board. */
   isSpaceHeld = false;
   readonly #editor: Editor;
   readonly #surface: HTMLElement;
@@ -114,8 +114,8 @@ export class KeyboardInput {
       event.ctrlKey || event.metaKey ? this.#withControl(event) : this.#withoutControl(event);
     if (run === undefined || event.altKey) return false;
     this.finish();
-    // The focus moves to the board, because the focused button may be about to vanish, and a newly chosen tool is of
-    // use only there.
+    // The focus moves to the canvas, because the command may remove the focused button, or choose a tool that is then
+    // used on the canvas.
     this.#surface.focus();
     run();
     return true;
@@ -162,7 +162,7 @@ export class KeyboardInput {
     return commands[shortcutKeyOf({ key, code })];
   }
 
-  /** If there is nothing to cancel, Escape is left to the dialog. */
+  /** Cancels the gesture or the selection. Returns false if there is neither, so that Escape closes the dialog. */
   #onEscape(): boolean {
     const editor = this.#editor;
     if (this.#gesture !== undefined) {

@@ -37,8 +37,8 @@ const DRAG_PIXELS_MIN = 3;
 const SIDE_MIN = 4;
 
 /**
- * Returns the handles: the two ends of a single line, or else the corners of the frame. In a corner's number, the bit of value 1
- * means right, and the bit of value 2 means bottom.
+ * Returns the resize handles: the two ends of a single line, or else the corners of the frame. The corners are numbered
+ * 0 (top left), 1 (top right), 2 (bottom left) and 3 (bottom right).
  */
 export function handlesOf(shapes: readonly Shape[], frame: Box, zoom: number): readonly Point[] {
   const [only] = shapes;
@@ -117,7 +117,7 @@ function beginDragging(
   };
 }
 
-/** Stores only the boxes, because others may have changed or erased the shapes while they were dragged. */
+/** Stores only the new positions and sizes, because others may have changed or erased the shapes during the drag. */
 export function commitSelection(editor: Editor): void {
   const shapes = [...editor.motion.draft].flatMap(([id, dragged]) => {
     const stored = editor.model.shape(id);

@@ -17,11 +17,14 @@ import {
 } from './shape.ts';
 import { asClient, decodePatch, ROOT, splitPatch } from './updates.ts';
 
-/** At most this many records with the same `order` are applied. Each such record gets the next free Yjs client id. */
+/**
+ * A record's `order` is used as its Yjs client id. Records with the same `order` get the next free ids, and at most
+ * this many of them are applied.
+ */
 const SAME_ORDER_MAX = 256;
 /**
- * A large erasure spans several records, so records whose `order` is this close count as one erasure. The order grows
- * by 2,048 per millisecond, so this is a fifth of a second.
+ * Erasing many shapes at once takes several records, so records whose `order` is this close count as one erasure. The
+ * `order` is a timestamp with 2,048 steps per millisecond, so this is 200 ms.
  */
 const ONE_ERASURE_ORDERS = 200 * 2_048;
 
@@ -34,7 +37,7 @@ export interface ShapeChange {
 
 export interface ModelChange {
   readonly shapes: readonly ShapeChange[];
-  /** The ids of images with new pieces. */
+  /** The ids of the images for which more data has arrived. */
   readonly images: readonly string[];
 }
 
@@ -98,8 +101,8 @@ export class BoardModel {
     const keys: string[] = [];
     const arrived = new Set<PendingChange>();
     let count = 0;
-    // All updates share one transaction, because the cost of a transaction is proportional to the number of Yjs
-    // clients.
+    // All updates share one transaction. A transaction's cost grows with the number of Yjs clients, and every record
+    // counts as a client.
     Y.transact(
       this.#doc,
       () => {

@@ -6,7 +6,7 @@ import type { Box, Point } from './shape.ts';
 
 const ZOOM_MIN = 0.05;
 const ZOOM_MAX = 8;
-/** A fitted box fills this fraction of the screen, so that the toolbars cover none of it. */
+/** When the camera zooms to fit a box, the box fills this fraction of the screen, so that no toolbar covers it. */
 const FITTED_SHARE = 0.75;
 
 export interface Camera {

@@ -1,4 +1,5 @@
-// [BOARD-6] Remembers which record has set which keys, and finds the records of deleted shapes.
+// [BOARD-6] Remembers which record has set which fields of a whiteboard's shapes, so that the records of deleted shapes
+// can be retracted.
 
 import type { BoardUpdate, Id } from '@rockpool/client-core';
 import { BODY, ERASED, idOf, imageOf, isDeleted, isPieceKey, type Patch } from './shape.ts';
@@ -27,15 +28,15 @@ export class Origins {
     }
   }
 
-  /** A shape without a record counts as this person's, because this page is still storing it. */
+  /** A shape without a record counts as this person's, because it was just drawn here and is not stored yet. */
   isMine(shape: string): boolean {
     return this.#creations.get(shape)?.isMine ?? true;
   }
 
   /**
    * Returns the records that contain only deleted shapes and their images, and that this person may retract. Each
-   * record is returned only once. The record that deletes a shape is kept, so that a late change cannot bring the shape
-   * back.
+   * record is returned only once. The record that deletes a shape is never returned, because without it a late change
+   * could bring the shape back.
    */
   takeDeleted(get: (key: string) => unknown, isOwner: boolean): readonly Id[] {
     if (!this.#mayHaveDeleted) return [];
@@ -56,7 +57,10 @@ export class Origins {
     return taken;
   }
 
-  /** Returns the images that only deleted shapes show, each with its newest deletion. Copies of a shape share its image. */
+  /**
+   * Returns the images that no remaining shape uses, each with the newest record that deleted a shape with that image.
+   * Several shapes can use one image, because copies share it.
+   */
   #imagesOf(deleted: ReadonlyMap<string, Origin>, get: (key: string) => unknown) {
     const images = new Map<string | undefined, Origin>();
     for (const [shape, deletion] of [...deleted].sort(([, a], [, b]) => a.order - b.order))

@@ -71,8 +71,8 @@ export interface Shape {
 }
 
 /**
- * A set of new values. A key is either a field's letter followed by a shape's id, or a piece's number followed by an
- * image's id.
+ * New values for the board's map. The key of a shape's field is the field's letter followed by the shape's id. Images
+ * are stored in pieces, and the key of a piece is its number followed by the image's id.
  */
 export type Patch = ReadonlyMap<string, unknown>;
 /** The intended state of some shapes, by shape id. An undefined value erases the shape. */
@@ -82,8 +82,8 @@ export const ERASED = 'e';
 export const LAYER = 'l';
 export const BODY = 'b';
 /**
- * This layer marks an erased shape as permanently deleted. The shape's records are retracted, so it is not offered for
- * restoring.
+ * An erased shape whose layer has this value is permanently deleted. Its records are retracted, so it is not offered
+ * for restoring.
  */
 export const DELETED = 0;
 const FIELDS = [

@@ -1,5 +1,5 @@
-// Undoes and redoes this person's changes by writing new changes. A field that somebody else has changed since is left
-// alone, and a new shape is kept if somebody else has changed any of its fields.
+// Undoes and redoes this person's changes by writing new changes. Undo skips a field that somebody else has changed
+// since, and does not remove a new shape if somebody else has changed any of its fields.
 
 import { DELETED, ERASED, idOf, isPieceKey, isSame, LAYER, type Patch } from './shape.ts';
 
@@ -8,7 +8,7 @@ const STEPS_MAX = 200;
 type Change = readonly [key: string, values: readonly [before: unknown, after: unknown]];
 type Step = ReadonlyMap<Change[0], Change[1]>;
 
-/** Tests for a field of a shape that the step created. Such a field is recorded only to detect other people's changes. */
+/** True for a field of a newly created shape. Undo never reverts it, and records it only to detect others' changes. */
 const isNewField = ([, [before]]: Change) => before === undefined;
 
 export class UndoHistory {

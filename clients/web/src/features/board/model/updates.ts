@@ -60,8 +60,8 @@ export function decodePatch(update: Uint8Array): Patch | undefined {
       if (!(item instanceof Y.Item) || item.length !== 1) return undefined;
       const { content, parentSub: key } = item;
       const isPlain = content instanceof Y.ContentAny || content instanceof Y.ContentBinary;
-      // A Yjs item names its parent only if it has no neighbours, so this check also refuses items that refer to other
-      // items.
+      // Yjs encodes an item's parent only if the item refers to no neighbouring item. Checking the parent therefore
+      // also refuses items that depend on other items.
       if (!isPlain || key === null || (item.parent as unknown) !== ROOT) return undefined;
       const [value] = content.getContent();
       if (patch.has(key) || !isValid(key, value)) return undefined;

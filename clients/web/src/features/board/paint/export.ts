@@ -57,7 +57,7 @@ export async function toPng(shapes: readonly Shape[], images: Images): Promise<B
   return png;
 }
 
-/** `get` supplies the pieces of images. Each image is embedded once, however many shapes show it. */
+/** `get` reads the images' data from the board. Each image is embedded once, however many shapes show it. */
 export async function toSvg(shapes: readonly Shape[], get: (key: string) => unknown) {
   const [x, y, width, height] = pageOf(shapes).map(rounded);
   const size = `width="${width}" height="${height}"`;
@@ -102,7 +102,7 @@ function elementOf(shape: Shape): string {
   return `${path} ${fill} stroke="${color}" stroke-width="${lineWidthOf(shape)}"/>`;
 }
 
-/** XML has no way to write most control characters. */
+/** Escapes a text for XML. Control characters become spaces, because XML cannot represent most of them. */
 function escaped(text: string): string {
   return text
     .toWellFormed()

@@ -1,4 +1,5 @@
-// Compresses a board's images to fit into a few records, and decodes the images whose pieces have all arrived.
+// Compresses a board's images and splits them into pieces of one record each. Decodes an image once all of its pieces
+// have arrived.
 
 import { concatBytes } from '@rockpool/protocol';
 import { imageFault } from '../../../ui/shown-images.ts';

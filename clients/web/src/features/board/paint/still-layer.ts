@@ -1,6 +1,6 @@
-// A cached picture of all shapes that nobody is changing, so that drawing a stroke is as fast on a full board as on an
-// empty one. A new picture is painted on a second canvas over as many frames as it needs; meanwhile the old picture is
-// moved and scaled.
+// A cached picture of all shapes that nobody is changing, so that drawing is as fast on a full board as on an empty
+// one. After a pan or zoom, a new picture is painted on a hidden second canvas, over as many frames as it needs. Until
+// it is ready, the old picture is moved and scaled to match.
 
 import type { ShapeChange } from '../model/board-model.ts';
 import { areaOf, type Camera, toBoard, toScreen } from '../model/camera.ts';

@@ -20,8 +20,8 @@ import { wantedMenu } from './wanted-menu.ts';
 import './albums.css';
 
 /**
- * Placeholders are shown for an album's missing files until the sender has added nothing for this long, and so may have
- * cancelled the rest.
+ * An album shows placeholders for the files that its sender has announced but not sent yet. They are removed if no file
+ * is added for this long, because the sender may have cancelled the rest.
  */
 const GROWING_MS = 30_000;
 /** Panoramas and screenshots of long pages are cropped to these aspect ratios. */
@@ -41,8 +41,9 @@ function ratioOf({ preview }: FileEntry): number {
 }
 
 /**
- * Describes an album for the stored screen. Returns undefined if the album may still grow, or has a status line or card
- * below it. `mayStore` is called for each preview.
+ * Describes an album for the snapshot of the screen that is shown at the next start, until the engine runs. Returns
+ * undefined if the album may still grow, or has a status line or card below it. `mayStore` decides from a preview's
+ * size whether it is included.
  */
 export function describeAlbum(
   files: readonly FileEntry[],
@@ -67,7 +68,7 @@ export function describeAlbum(
 
 export function Album(props: {
   readonly files: readonly FileEntry[];
-  /** The entry whose reactions the row shows. */
+  /** The entry whose reactions are shown below the album. The reactions to other files are shown on their tiles. */
   readonly leadId: Id;
   readonly tabIndex: number;
 }) {
@@ -139,9 +140,9 @@ function Single(props: {
   );
 }
 
-/** Returns the number of further files that the sender has announced, and until when placeholders are shown for them. */
+/** Returns how many of the album's announced files have not been sent yet, and until when they get placeholders. */
 function announced(files: readonly FileEntry[]) {
-  // The newest file may not have its `album` position yet.
+  // The newest file may still lack its `album` field, so the count starts from the last file that has one.
   const placed = files.findLastIndex((file) => file.album !== undefined);
   const { album, timeMs = 0 } = files[placed] ?? {};
   const lacking = album ? Math.max(0, album.count - album.index - (files.length - placed)) : 0;
@@ -162,8 +163,8 @@ function useComing(files: readonly FileEntry[]): number {
 }
 
 /**
- * Opens the menu of one of these files when the viewer asks for that. Returns a ref for the element beside which the
- * menu opens.
+ * Opens the message menu for one of these files when the full-screen viewer requests it. Returns a ref for the element
+ * beside which the menu opens.
  */
 function useWantedMenu(files: readonly FileEntry[]) {
   const { run } = useMessageContext();

@@ -28,7 +28,7 @@ export function DownloadStatus(props: {
   const { rockpool } = useServices();
   const { busy, error, run } = useAction();
   const lacking = files.filter(({ transfer }) => transfer.state !== 'complete');
-  // A file that needs the person's action takes precedence over a download that continues by itself.
+  // The status describes one file. A file that needs the person's action is preferred to one that downloads by itself.
   const next =
     lacking.find(({ transfer }) => transfer.state === 'failed' || transfer.isOriginalLost) ??
     lacking.find(({ transfer }) => transfer.state === 'receiving') ??

@@ -1,4 +1,5 @@
-// Draws photos and videos on the stored screen, in the places where `Album` will put them.
+// Draws photos and videos in the snapshot of the screen that is shown until the engine runs. The layout matches that of
+// `Album`, which replaces them.
 
 import { fromBase64url } from '@rockpool/protocol';
 import { type CSSProperties, useMemo } from 'react';

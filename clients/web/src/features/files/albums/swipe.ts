@@ -25,7 +25,7 @@ export interface SlideBox {
 
 let lastKey = 0;
 
-/** `ids` must keep its identity while the slides stay the same. `parent` must be on the screen. */
+/** `ids` must be memoised, because a new array rebuilds the viewer. `parent` must be on the screen. */
 export function useSwipe(options: {
   readonly parent: HTMLElement | null;
   readonly ids: readonly Id[];

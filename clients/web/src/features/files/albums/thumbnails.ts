@@ -18,15 +18,15 @@ const KEPT_MAX = 200;
 const PREVIEW_SIDE_PIXELS_MAX = 512;
 const SHARP_SIDE_PIXELS = 1024;
 const QUALITY = 0.85;
-/** Larger files get no drawn thumbnail, because drawing reads the whole file into memory. */
+/** No thumbnail is generated from a larger file, because that would read the whole file into memory. */
 const DRAWN_BYTES_MAX = 50_000_000;
-/** Drawing waits this long, so that pictures that only scroll past are not drawn from their files. */
+/** A thumbnail is generated only after this delay, so that pictures that just scroll past are not decoded. */
 const DRAW_DELAY_MS = 150;
 
 export interface Thumbnail extends Omit<FilePreview, 'image'> {
   readonly url?: string;
   readonly fault?: ImageFault;
-  /** The bytes of a preview. */
+  /** The encoded image, if the thumbnail is the preview that was sent with the message. */
   readonly image?: Uint8Array;
 }
 
@@ -84,8 +84,8 @@ async function readPreview(rockpool: Rockpool, poolId: Id, id: Id): Promise<Thum
   const read = await rockpool.readPreview(poolId, id);
   const { image, ...facts } = read.ok ? read.value : {};
   if (image === undefined) return facts;
-  // Browsers detect raster formats from the content, so the exact type does not matter. The type only prevents the data
-  // from being read as SVG.
+  // The preview need not be WebP, because browsers detect raster formats from the content. The type only prevents the
+  // data from being read as SVG.
   const blob = new Blob([image as Uint8Array<ArrayBuffer>], { type: 'image/webp' });
   const size = await imageSize(blob);
   const isSmall = size && Math.max(size.width, size.height) <= PREVIEW_SIDE_PIXELS_MAX;
@@ -106,7 +106,7 @@ async function draw(content: Blob, isSharp: boolean): Promise<Thumbnail> {
   };
 }
 
-/** Returns the cached thumbnail, which may be an earlier one, because two components may have loaded the same thumbnail. */
+/** Caches and returns a thumbnail. If another component has cached one under this key first, that one is returned. */
 function keep(key: string, thumbnail: Thumbnail): Thumbnail {
   const known = thumbnailCache.get(key) ?? thumbnail;
   if (known !== thumbnail) URL.revokeObjectURL(thumbnail.url ?? '');

@@ -185,7 +185,7 @@ function slideData(file: FileEntry | undefined, measured: Size | undefined): Sli
   return { width: width * scale, height: height * scale, isZoomable: !isVideo };
 }
 
-/** `stage` is set only once the dialog is open, because the slides need to measure the stage. */
+/** `stage` is the element that holds the slides. It is null until the dialog is open, as PhotoSwipe must measure it. */
 function useFullScreenDialog() {
   const dialog = useRef<HTMLDialogElement>(null);
   const [element, setStage] = useState<HTMLElement | null>(null);
@@ -194,8 +194,8 @@ function useFullScreenDialog() {
     if (!dialog.current?.open) dialog.current?.showModal();
     setOpen(true);
   }, []);
-  // The dialog is closed on unmounting, as after Back, because the browser restores the focus only if a dialog is
-  // closed before it is removed.
+  // The browser restores the focus only if a dialog is closed before it is removed. So the dialog is also closed when
+  // it unmounts, as it does after the Back button.
   useLayoutEffect(() => {
     const opened = dialog.current;
     return () => opened?.close();

@@ -3,8 +3,5 @@
 import type { Id } from '@rockpool/client-core';
 import { Observable } from '../../../ui/observable.ts';
 
-/**
- * The id of the photo whose menu the viewer has asked for. Menus belong to the conversation, so the photo's album opens
- * the menu.
- */
+/** The id of the photo whose menu should open. The `Album` component that shows this photo watches it and opens it. */
 export const wantedMenu = new Observable<Id | undefined>(undefined);

@@ -21,7 +21,7 @@ const t = texts('folders', english);
 export interface ReceivedMember extends ArchivedMember {
   /** The path as the sender named it. */
   readonly shownPath: string;
-  /** The path components under which the member is saved, starting with the outermost folder. */
+  /** The path components under which this file or subfolder is saved, starting with the outermost folder. */
   readonly names: readonly string[];
   readonly isRenamed: boolean;
 }
@@ -65,7 +65,7 @@ export async function receivedMembers(
   return { ok: true, value };
 }
 
-/** Caches whole blocks, because small files lie side by side in the archive, so one read from the engine serves many files. */
+/** Caches whole blocks. Small files lie side by side in the archive, so one read from the engine serves many. */
 function withBlockCache(read: FileSource['read']): FileSource['read'] {
   const kept = new Map<number, Promise<Uint8Array>>();
   return async (offset, length) => {

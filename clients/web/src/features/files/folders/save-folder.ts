@@ -10,10 +10,7 @@ import { type SaveOptions, saveZip } from '../save-zip.ts';
 import type { ReceivedMember } from './received-folder.ts';
 import { type WrittenFolder, writeFolder } from './write-folder.ts';
 
-/**
- * A file larger than this is not copied into memory, but saved straight from this device's storage if the folder is
- * complete there.
- */
+/** If the folder is fully downloaded, a larger file is saved straight from the browser's storage, not via memory. */
 const IN_MEMORY_BYTES_MAX = 64 * 1024 * 1024;
 const PROGRESS_MS = 100;
 
@@ -55,8 +52,8 @@ export async function saveAll(
   const name = safeFileName(fileName(entry));
   const parent = options.as === 'folder' ? await pickFolder('readwrite') : undefined;
   if (parent === 'cancelled') return { ok: true, value: undefined };
-  // Reads alone would download only a few blocks at a time, so the whole file is fetched. The fetch starts with the first bytes,
-  // after the person has chosen where to save.
+  // Reading on demand would download only a few blocks at a time, so a download of the whole archive is started. It
+  // starts with the first progress report, which comes after the person has chosen where to save.
   let isFetched = entry.transfer.state === 'complete';
   let toldMs = 0;
   const onBytes = (bytes: number) => {

@@ -1,4 +1,4 @@
-// Names the files in the build that contain the character maps of PDF.js.
+// The paths in the build of PDF.js's character map (CMap) files.
 
 /** The path includes the version of PDF.js, because browsers cache assets for ever. */
 export function cmapPath(version: string, name: string): string {

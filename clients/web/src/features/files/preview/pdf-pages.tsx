@@ -86,7 +86,7 @@ const DECODERS = new Map([
   ['openjpeg.wasm', openjpegUrl],
 ]);
 
-/** The document chooses the name of a character map, so the name must not be able to lead to another path. */
+/** The name of a character map comes from the untrusted PDF, so it is checked against path traversal. */
 const CMAP_NAME = /^[\w-]+\.bcmap$/;
 
 /** Returns the class through which PDF.js fetches the data files that a document needs. */
@@ -104,7 +104,7 @@ function dataFiles(version: string) {
 
 /**
  * Opens a PDF with PDF.js, which is loaded from the servers at first use and runs none of a document's scripts.
- * Aborting `closed` ends the document and its worker.
+ * The `closed` signal destroys the document and terminates its worker.
  */
 async function openPdf(file: FileSource, closed: AbortSignal): Promise<PDFDocumentProxy> {
   const loading: Promise<typeof import('pdfjs-dist')> = import(/* @vite-ignore */ libraryUrl);

@@ -15,7 +15,6 @@ import { showFolder } from '../file-card.tsx';
 import { saveToDisk } from '../save-to-disk.ts';
 import { t } from '../texts.ts';
 
-/** The list shows this many files at first, and this many more with each press of its button. */
 const FILES_SHOWN = 100;
 
 /** A file's name leads to its message, and complete files can be saved. */

@@ -14,7 +14,6 @@ import { failedUnexpectedly } from '../../../ui/own-error.ts';
 import { dateInWords } from '../../../ui/words.ts';
 import { t } from '../albums/texts.ts';
 
-/** The search looks for this many messages at first, and this many more with each press of the button. */
 const MESSAGES_SHOWN = 100;
 /** Every web address contains one of these strings, so a search for them finds the messages with links. */
 const BEGINNINGS = ['://', 'www.'];

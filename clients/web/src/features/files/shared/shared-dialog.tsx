@@ -1,5 +1,5 @@
-// The dialog that lists everything that was shared in a pool, newest first. Its address is `shared/PART`, or
-// `shared/media/ENTRY` while the viewer is open.
+// The dialog that lists everything that was shared in a pool, newest first. Its route is `shared/media`, `shared/files`
+// or `shared/links`, and `shared/media/ENTRY` while the photo viewer is open.
 
 import type { FileEntry } from '@rockpool/client-core';
 import { useMemo } from 'react';
@@ -32,8 +32,8 @@ export function SharedDialog({ pool, id, onClose }: DialogProps & PoolProps) {
   }, [pool.files, pool.ignored]);
   const viewedId = place.dialog?.split('/')[2];
   const viewed = media.find((file) => file.id === viewedId);
-  // The `close` event of either dialog may fire after the address has already changed, and must then not navigate
-  // again.
+  // The `close` event of the viewer, or of this dialog, may fire after the URL has already changed. It must then not
+  // navigate again.
   const closeViewer = () =>
     places.current().dialog === place.dialog &&
     places.returnTo({ ...place, dialog: 'shared/media' });

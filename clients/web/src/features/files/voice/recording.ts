@@ -19,8 +19,8 @@ const SLICE_MS = 1_000;
 /** This bit rate is enough for speech, and limits the longest recording to 3.6 MB. */
 const BITS_PER_SECOND = 32_000;
 /**
- * The recording formats and their file extensions. The first format that the browser supports is used. Ogg comes first
- * for Firefox, the only browser that records it, because Chromium cannot play Firefox's WebM.
+ * The recording formats and their file extensions, in order of preference. Only Firefox records Ogg. It is preferred
+ * there because Chromium cannot play the WebM that Firefox records.
  */
 const FORMATS = [
   ['audio/ogg', 'ogg'],

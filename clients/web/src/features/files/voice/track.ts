@@ -7,7 +7,7 @@ import { Observable } from '../../../ui/observable.ts';
 
 /** The size is limited because a file is played from memory. */
 const PLAYED_BYTES_MAX = 100_000_000;
-/** A file up to this size is read as soon as its card appears, if there is no other way to learn its duration. */
+/** If a message states no duration, a file up to this size is loaded as soon as its card appears, to measure it. */
 const PRELOADED_BYTES_MAX = 5_000_000;
 const AFTER_ANY_END_SECONDS = 1e9;
 const SPEEDS = [1, 1.5, 2];

@@ -23,7 +23,7 @@ import './voice-button.css';
 const t = texts('voice', english);
 
 const TICK_MS = 250;
-/** The time limit is announced this long before the recording reaches it. */
+/** The person is warned this long before the recording reaches its maximum length. */
 const LIMIT_NOTICE_MS = 60_000;
 
 /**

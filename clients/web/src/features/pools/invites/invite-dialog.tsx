@@ -27,7 +27,6 @@ import './open-invites.css';
 
 const t = texts('invite', english);
 
-/** The choices for how many people one link can admit. */
 const GROUPS = [1, 5, 20, 100];
 /** The choices for how many days a link works. The first is the default. */
 const DAYS = [7, 14, 30] as const;
@@ -51,8 +50,8 @@ export function InviteDialog(props: {
   const isOnline = status === 'online';
   const { busy, error, run } = useAction();
   const history = props.pool.rules?.history ?? 'all';
-  // Only a link that was stale when the dialog opened is replaced. A new link is always shown, because one member's
-  // wrong clock can stop the welcome of every new link.
+  // [WEL-5] A link is stale once its welcome (the recent messages for newcomers) is not updated any more. Only a link
+  // that was stale on opening is replaced, because one member's wrong clock can make every new link stale at once.
   const [staleId] = useState(props.pool.staleInviteIds?.find((id) => id === props.made?.id));
   const isStale = staleId !== undefined && staleId === props.made?.id;
   const isCurrent = (props.made?.history ?? 'all') === history && !isStale;

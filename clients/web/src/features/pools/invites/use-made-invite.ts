@@ -6,13 +6,13 @@ import { keepIfPossible, pageStorage } from '../../../platform/adapters/borrowed
 import { useView } from '../../../platform/services.ts';
 
 export interface MadeInvite extends InviteView {
-  /** The link was made for this number of people. */
+  /** How many people the link could admit when it was created. */
   readonly uses: number;
   /** The number of days for which the link was created. */
   readonly days?: number;
   /**
-   * The history rule when the link was created. The link itself says whether the history is hidden, so the link is not
-   * offered again once the rule has changed.
+   * Whether newcomers could read earlier messages when the link was created. The link itself contains that setting, so
+   * it is not offered again once the setting has changed.
    */
   readonly history?: PoolRules['history'];
 }
@@ -25,7 +25,7 @@ export function useMadeInvite({ id, invites }: PoolView) {
   useEffect(() => {
     if (made === undefined) return;
     if (works) keepIfPossible(key, JSON.stringify(made));
-    // Another tab may have stored a newer link.
+    // The stored link is removed only if it is this one, because another tab may have stored a newer link.
     else if (storedAt(key)?.id === made.id) pageStorage().removeItem(key);
   }, [key, made, works]);
   return [made, setMade] as const;

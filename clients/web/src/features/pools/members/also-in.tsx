@@ -1,5 +1,5 @@
-// Repeats a change of somebody's membership in the other pools that this person owns, because pools know nothing of
-// each other.
+// When an owner removes a member or changes their role, offers to do the same in the owner's other pools. Each pool
+// needs a change of its own, because pools know nothing of each other.
 
 import type { ActionResult, Id, MemberView, PoolView } from '@rockpool/client-core';
 import { useState } from 'react';
@@ -20,7 +20,7 @@ export interface Outcomes {
 
 type Change = (pool: PoolView, member: MemberView) => Promise<ActionResult>;
 
-/** `fits` says whether the change applies to the member's state in another pool. */
+/** Another pool is offered only if `fits` accepts the member's entry there, such as one with the same role. */
 export function useAlsoIn(
   pool: PoolView,
   member: MemberView,
@@ -45,7 +45,7 @@ export function useAlsoIn(
       {t('alsoIn', { pool: poolName(other) })}
     </Choice>
   ));
-  /** All changes begin at once, because the phone may be locked in a moment. */
+  /** The changes run in parallel, because the person may lock their phone in a moment, which suspends the page. */
   const changeAll = (title: string, change: Change, show: (outcomes: Outcomes) => void) => {
     let rows: Outcomes['rows'] = places;
     show({ title, rows });

@@ -30,8 +30,8 @@ interface MemberProps {
 }
 
 /**
- * `id` is the member's user id. The outcomes are kept in this component, because they must still be shown after the
- * member is removed.
+ * `id` is the member's user id. The results of a change in several pools are state of this outer component, because
+ * they must still be shown after the member has been removed.
  */
 export function MemberDialog({ pool, id, onClose }: DialogProps & PoolProps) {
   const [outcomes, setOutcomes] = useState<Outcomes>();
@@ -85,8 +85,8 @@ function Member(props: MemberProps) {
 }
 
 /**
- * Returns true briefly after a button has changed to its opposite action. The button is blocked meanwhile, because a
- * second tap may come too late for `ignoreStraySecondTaps`.
+ * Returns true for a moment after a toggle button has flipped, so that it can be disabled. A slow double tap, which
+ * `ignoreStraySecondTaps` does not catch, would otherwise undo the action.
  */
 function useHasJustToggled(isOn: boolean): boolean {
   return useSettled(isOn, isOn) !== isOn;

@@ -115,8 +115,8 @@ const Member = memo(function Member({
   /** Whether the person who looks at the list is an owner. */
   readonly isOwner: boolean;
   /**
-   * The members among whose devices to look for this member's relay. The list is empty while no device relays, so that
-   * the row stays memoised.
+   * All members of the pool, for naming the device that relays to this member. If nothing is relayed, this is a fixed
+   * empty list, so that changes to other members do not render the row again.
    */
   readonly relays: readonly MemberView[];
 }) {

@@ -21,7 +21,7 @@ export function keptInWords(days: number): string {
 
 /** A shorter time deletes messages, so choosing one needs a confirmation. */
 export function RetentionField(props: {
-  /** The setting is for the whole `pool`, for this device (`here`), or for this device in "My devices" (`own`). */
+  /** `pool` sets the time for all members, and `here` only for this device. `own` is like `here`, in "My devices". */
   readonly where: 'pool' | 'here' | 'own';
   /** With 0 days there is no limit. */
   readonly days: number;

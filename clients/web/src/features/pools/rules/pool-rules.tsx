@@ -1,4 +1,5 @@
-// The fields and the list that show a pool's rules.
+// Shows and edits the rules that owners set for a pool: who may write, whether newcomers see earlier messages, how long
+// messages are kept, and how many owners must confirm an important message.
 
 import {
   CONFIRMATIONS_MAX,

@@ -73,7 +73,8 @@ async function addAll(
   if (added.ok && unsure.length > 0 && (await askAboutLocation(unsure))) added = await add(unsure);
   const answer = added.ok && taken.length > 0 ? await ask(taken) : undefined;
   if (answer) added = await add(taken, answer);
-  // The remaining files need no reminder, because the person has declined them or sees the failure.
+  // Forgets the stored names of the files that were not added, so that the next page load does not report them as
+  // missing. The person has declined them, or sees the failure.
   await Promise.all(ends.map((end) => end()));
   return added;
 }
@@ -83,7 +84,7 @@ interface Question {
   answer(answer: Answer): void;
 }
 
-/** This state belongs to the whole dialog, so that adding continues while the person looks at a file. */
+/** Adds files and tracks the progress. The whole dialog holds this state, so that opening a file does not stop it. */
 export function useAdding() {
   const { rockpool } = useServices();
   const { busy, error, run } = useAction();
@@ -97,7 +98,7 @@ export function useAdding() {
       isShown.current = false;
     };
   }, []);
-  // A question that disappears with the dialog is declined.
+  // If the dialog closes while it asks whether to replace files, the question counts as cancelled.
   useEffect(() => () => question?.answer(undefined), [question]);
   useLeaveGuard(busy);
   useWakeLock(busy);
@@ -129,7 +130,7 @@ const named = (files: readonly File[]) => ({
   others: files.length - 1,
 });
 
-/** Neither answer is the default, because a photo may have the same name as another by chance. */
+/** Asks whether to replace a file or keep both. There is no default, because two photos may share a name by chance. */
 export function ReplaceQuestion({
   taken,
   answer,

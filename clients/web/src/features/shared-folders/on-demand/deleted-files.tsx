@@ -1,4 +1,4 @@
-// Restores deleted files of a shared folder. Only the files whose content the engine has found are offered.
+// Restores deleted files of a shared folder. A file is offered only if its content is still available.
 
 import type { ActionResult, OnDemandDeletion } from '@rockpool/client-core';
 import { File, Folder } from 'lucide-react';

@@ -1,5 +1,5 @@
-// Shows the state of a shared folder on an on-demand device. Only a backed-up folder is called "Up to date", because a
-// computer may itself lack changes.
+// Shows the state of a shared folder in a browser. Only a folder in the pool backup is called "Up to date". Any other
+// folder is read from a computer, which may itself lack the latest changes.
 
 import type { OnDemandPage } from '@rockpool/client-core';
 import { CircleCheck, RefreshCw } from 'lucide-react';

@@ -1,4 +1,4 @@
-// The screens on which an on-demand device opens, renames or deletes one file or directory of a shared folder.
+// The screens on which a browser opens, renames or deletes one file or directory of a shared folder.
 
 import type {
   ActionResult,

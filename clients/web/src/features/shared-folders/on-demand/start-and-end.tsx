@@ -1,5 +1,5 @@
-// The screens that start and end a shared folder from a browser. A folder that is started on a phone has no computer,
-// so it exists only while the pool's backup keeps it.
+// The screens that create and end a shared folder from a browser. No computer syncs a folder that was created this way,
+// so it exists only in the pool backup.
 
 import type { PoolView } from '@rockpool/client-core';
 import { FolderSync } from 'lucide-react';

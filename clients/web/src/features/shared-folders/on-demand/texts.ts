@@ -1,4 +1,4 @@
-// The translated texts of shared folders on an on-demand device.
+// The translated texts of shared folders in a browser, which fetches their files on demand.
 
 import english from '../../../../messages/en/shared-folders-on-demand.json' with { type: 'json' };
 import { texts } from '../../../platform/language/texts.ts';

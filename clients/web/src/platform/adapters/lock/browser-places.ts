@@ -1,4 +1,4 @@
-// Collects the parts of this browser's storage that are converted when the lock is turned on or off.
+// Collects the stores of this browser that are encrypted or decrypted when the passkey lock is turned on or off.
 
 import type { BlobPort } from '@rockpool/client-core';
 import { LANGUAGE_CHOICE } from '../../language/choice.ts';

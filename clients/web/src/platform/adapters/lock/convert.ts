@@ -1,7 +1,7 @@
-// Converts the stored data when the lock is turned on or off. The encrypted rows are the valid ones while the row
-// `LOCK` exists, and the plain rows otherwise. So rows are copied before `LOCK` changes, and the old rows are deleted
-// afterwards. Files are converted one by one while `LOCK` exists, and a file that has both forms is converted again.
-// Every step can be repeated after an interruption.
+// Encrypts or decrypts the stored data when the passkey lock is turned on or off. Every step can be repeated after an
+// interruption. The encrypted rows are authoritative while the row `LOCK` exists, and the plain rows otherwise, so rows
+// are copied before `LOCK` changes, and the old ones deleted afterwards. Files are converted one by one while `LOCK`
+// exists. A file that exists both encrypted and plain is converted again.
 
 import type { StorePort } from '@rockpool/client-core';
 import { LOCK_ROW } from '../database.ts';

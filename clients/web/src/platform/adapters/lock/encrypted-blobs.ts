@@ -25,9 +25,8 @@ export async function storedNames(blobs: Blobs) {
 }
 
 /**
- * Reading a block that was never written fails here, although other stores return zeros, because an erased block would
- * otherwise go unnoticed. Setting `gaps` to 'zeros' allows such reads, in order to copy a file that is still being
- * downloaded.
+ * Unlike in other blob stores, reading a block that was never written fails, because returning zeros would hide that a
+ * block was erased. Set `gaps` to 'zeros' to allow such reads, in order to copy a partly downloaded file.
  */
 export function encryptedBlobs(
   blobs: Blobs,
@@ -133,10 +132,7 @@ class EncryptedBlocks {
   }
 }
 
-/**
- * Returns the blob storage of a locked browser in which the files named in `open` are still unencrypted, because the
- * disk is full.
- */
+/** Like `encryptedBlobs`, except for the files named in `open`, which a full disk has left unencrypted. */
 export function partlyEncryptedBlobs(
   blobs: Blobs,
   cipher: Cipher,

@@ -97,9 +97,9 @@ export async function openLock({ key }: LockRecord, secret: Bytes): Promise<Ciph
 }
 
 /**
- * Opens a lock that has an empty secret, and returns undefined for any other lock. Release 0.2.0 read a base64url
- * secret as empty, so anybody can open such a lock. Re-encrypting the data key would not help, because the old row
- * stays in the browser's files.
+ * Opens a lock that was created with an empty secret, and returns undefined for any other. Release 0.2.0 created such
+ * locks when the passkey returned its secret as base64url, and anybody can open them. Re-encrypting the data key would
+ * not repair one, because the old row stays in the browser's files.
  */
 export function openEmptyLock(record: LockRecord): Promise<Cipher | undefined> {
   // A lock that has a real secret does not open with the empty one.

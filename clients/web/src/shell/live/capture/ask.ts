@@ -37,7 +37,7 @@ const SCREEN = {
 /** Phones cannot capture their screen. */
 export const canCaptureScreen = () => navigator.mediaDevices?.getDisplayMedia !== undefined;
 
-/** Tries the constraints in `wishes` in order, and opens the first matching device. */
+/** Tries each set of constraints in order, and opens the first matching device. */
 export async function askForSensor(
   sensor: Sensor,
   wishes: readonly MediaTrackConstraints[],

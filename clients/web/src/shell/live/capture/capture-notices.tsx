@@ -1,4 +1,4 @@
-// Tells the person why they are not heard or seen.
+// The notices that tell the person why their microphone, camera or screen sharing is not working.
 
 import { X } from 'lucide-react';
 import type { ReactNode } from 'react';

@@ -28,7 +28,7 @@ export interface CaptureState {
   readonly failures: { readonly [Name in Source]?: ActionError | undefined };
   /** True if the browser has refused the microphone, but not while the browser is still asking for permission. */
   readonly lacksMicrophone: boolean;
-  /** The browser has not answered for a while, so it is probably waiting for the person's permission. */
+  /** True if opening the microphone takes so long that the browser is probably showing a permission prompt. */
   readonly awaitsMicrophone?: boolean;
   /** The name of the microphone that has automatically replaced the previous microphone. */
   readonly takenOverBy?: string | undefined;
@@ -147,7 +147,7 @@ export class Capture {
     this.state.change({ failures, ...(source === 'microphone' && { lacksMicrophone: true }) });
   }
 
-  /** A lost camera is not replaced, because another camera would show what the person has not chosen. */
+  /** An unplugged microphone is replaced, but a camera is not, because another might show something private. */
   #onLost(source: Source): void {
     if (source === 'microphone') return void this.#replaceMicrophone();
     this.turnOff(source);

@@ -6,7 +6,7 @@ export type Device = Pick<MediaDeviceInfo, 'kind' | 'deviceId' | 'groupId' | 'la
 
 const BROWSER_KINDS = { microphone: 'audioinput', camera: 'videoinput', speaker: 'audiooutput' };
 
-/** A browser labels devices only after the person has permitted one of them. The system's default device is listed first. */
+/** Lists the devices of one kind, the default first. The list is empty until the person grants access. */
 export function devicesOf(kind: DeviceKind, all: readonly Device[]): readonly Device[] {
   return all.filter((device) => device.kind === BROWSER_KINDS[kind] && device.label !== '');
 }

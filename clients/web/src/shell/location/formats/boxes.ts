@@ -11,14 +11,11 @@ import { eraseInXmp } from './xmp.ts';
 
 const PHOTO_BRANDS = ['mif1', 'mif2', 'msf1', 'heic', 'heix', 'avif', 'avis', 'crx '];
 const CONTAINERS = ['moov', 'trak', 'mdia', 'minf', 'stbl', 'udta'];
-/** These boxes contain a position. Android and QuickTime write the first type, and 3GPP writes `loci`. */
+/** These boxes contain a GPS position. Android and QuickTime write `©xyz`, and 3GPP writes `loci`. */
 const PLACES = ['\xa9xyz', 'loci'];
-/** These track types record positions over time. `gpmd` is GoPro's, and `camm` is Google's camera motion track. */
+/** These track types record GPS positions over time. `gpmd` is GoPro's, and `camm` is Google's camera motion track. */
 const POSITION_TRACKS = ['gpmd', 'camm'];
-/**
- * These boxes contain embedded files: the video of a HEIC motion photo, as Google and Samsung store it, and content
- * credentials.
- */
+/** These boxes contain embedded files: a motion photo's video (Google's `mpvd`, Samsung's `sefd`), and C2PA data. */
 const WITH_EMBEDDED = ['mpvd', 'sefd', 'jumb'];
 const PLACE_KEY = /(?:^|\.)(?:location|gps)(?:$|[._-])/i;
 

@@ -26,8 +26,8 @@ const EMBEDDED: readonly { signature: string; before?: number; read: Reader }[] 
   },
   { signature: `${EXIF_PREFIX}II*`, read: (rest) => eraseInExif(rest).then(() => 0) },
   { signature: `${EXIF_PREFIX}MM\0`, read: (rest) => eraseInExif(rest).then(() => 0) },
-  // Unknown data can name a location too, as the signed data of content credentials (C2PA) does. Such data is reported
-  // but not changed, because there is no parser for it.
+  // Data without a parser here, such as signed content credentials (C2PA), can contain a location too. It cannot be
+  // erased, so the person is warned.
   { signature: 'GPSLatitude', read: () => Promise.reject(new Doubt('unknown data names a place')) },
 ];
 

@@ -8,8 +8,8 @@ const SCREEN_BYTES = 13;
 const IMAGE_BYTES = 10;
 const XMP = '!\xff\x0bXMP DataXMP';
 /**
- * The XMP is not split into sub-blocks. A trailer of this length follows it, and leads a sub-block reader to the
- * extension's end from any position.
+ * Unlike other GIF data, XMP is not split into length-prefixed sub-blocks. It is followed by a "magic trailer" of this
+ * length, which makes a reader that expects sub-blocks still arrive at the extension's end.
  */
 const XMP_TRAILER_BYTES = 258;
 

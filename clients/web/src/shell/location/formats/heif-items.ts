@@ -46,7 +46,7 @@ function eraserOf(description: string): Eraser | undefined {
   return ['mime', 'uri ', 'jpeg'].includes(type) ? (item) => item.eraseEmbedded() : undefined;
 }
 
-/** An Exif item begins with the offset of its header. JPEG XL uses the same form. */
+/** An Exif item begins with the 4-byte offset of its TIFF header, as does the Exif box of JPEG XL. */
 export async function eraseInExifItem(item: Region): Promise<void> {
   await eraseInExif(item.part(4 + (await item.number(0, 4))));
 }

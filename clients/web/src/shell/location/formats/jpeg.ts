@@ -20,16 +20,13 @@ const APP0 = 0xe0;
 const EXIF = 'Exif\0';
 const EXTENDED_XMP = 'http://ns.adobe.com/xmp/extension/\0';
 const RESOURCES = 'Photoshop 3.0\0';
-/**
- * Each piece of extended XMP begins with the name of the complete XMP text, that text's total length and the piece's
- * own offset.
- */
+/** Extended XMP is split over segments. Each begins with the whole text's GUID, its length and the piece's offset. */
 const NAME_BYTES = 32;
 const PIECE_HEADER_BYTES = NAME_BYTES + 8;
 /** At this position, the header of Fujifilm's raw format stores the offset and length of the embedded JPEG. */
 const RAF_POINTER = 84;
 
-/** The three bytes of the signature occur in other data by chance, so a second segment must follow the first. */
+/** The 3-byte JPEG signature can occur by chance, so a second segment must follow the first. */
 export async function isJpeg(data: Region): Promise<boolean> {
   if (data.size < 6 || (await data.number(3, 1)) < FIRST_SEGMENT) return false;
   return (await data.text(4 + (await data.number(4, 2)), 1)) === '\xff';
@@ -60,8 +57,8 @@ export async function eraseInJpeg(jpeg: Region): Promise<number> {
     });
   }
   await eraseInPieces(resources, eraseInResources);
-  // The name of extended XMP is a digest of the original text. The name is left unchanged, because readers use it to
-  // find the pieces.
+  // The GUID of extended XMP is a digest of the original text. It is not updated, because readers use it to find the
+  // pieces.
   for (const pieces of extended.values()) {
     const sorted = pieces.toSorted((a, b) => a.offset - b.offset).map(({ piece }) => piece);
     await eraseInPieces(sorted, eraseInXmp);

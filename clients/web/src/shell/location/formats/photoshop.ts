@@ -14,7 +14,7 @@ const APPLICATION_RECORD = 2;
  * code and name.
  */
 const IPTC_PLACE = [26, 27, 90, 92, 95, 100, 101];
-/** A length field of this value or more gives the number of bytes in which the real length follows. */
+/** If this bit of a length field is set, the other bits give the size of the real length field, which follows. */
 const EXTENDED_LENGTH = 0x8000;
 
 const RESOURCES = new Map<number, Eraser>([

@@ -35,8 +35,8 @@ const NESTED = new Map<number, Eraser>([
   [TAG.resources, eraseInResources],
 ]);
 /**
- * These tags cannot be removed. GeoTIFF's tie points and matrix are part of a map, and a DNG may contain its whole
- * original file in compressed form.
+ * These tags may reveal a location but cannot be removed: GeoTIFF's tie points and matrix, which a map needs, and the
+ * compressed original file that a DNG may contain.
  */
 const UNREMOVABLE = [0x8482, 0x85d8, 0xc68c];
 /** These GPS tags contain the latitude, longitude and altitude, the destination's latitude and longitude, and the area's name. */
@@ -61,7 +61,7 @@ interface Entry {
   value(): Region;
 }
 
-/** The Exif prefix is optional here, because writers disagree on whether this prefix from JPEG also belongs in other formats. */
+/** The prefix `Exif\0\0` is optional, because outside JPEG some programs write it and others do not. */
 export async function eraseInExif(exif: Region): Promise<void> {
   const hasPrefix = (await exif.text(0, 5)) === EXIF_PREFIX.slice(0, 5);
   await eraseInTiff(exif.part(hasPrefix ? EXIF_PREFIX.length : 0));
@@ -71,8 +71,7 @@ export async function eraseInTiff(region: Region): Promise<void> {
   const { tiff, first } = await open(region);
   // Iterating over a Set also visits the directories that are added during the loop, and visits no directory twice.
   const directories = new Set([first]);
-  // Exif directories are tracked, because some writers omit the next-directory pointer after them, where the pointer
-  // has no meaning.
+  // The next-directory pointer after an Exif directory is not followed. It has no meaning, and some writers omit it.
   const exifDirectories = new Set<number>();
   const makerNotes = new Map<number, Entry>();
   let hadPosition = false;
@@ -163,10 +162,7 @@ async function eraseInPreviews(tiff: Tiff, entries: readonly Entry[]): Promise<v
   }
 }
 
-/**
- * Erases a GPS directory. Returns false if the directory has no position, as cameras write it while their position is
- * unknown.
- */
+/** Erases a GPS directory. Returns false if it holds no position, as when the camera had no GPS fix. */
 async function eraseGps(tiff: Tiff, at: number): Promise<boolean> {
   const entries = await entriesAt(tiff, at);
   let hasPlace = false;
