@@ -58,7 +58,7 @@ export async function threeApart(rules: Partial<PoolRules> = {}) {
 }
 
 /** Whether the view says that the record of this entry is in the mailbox. */
-export function isLeft({ pool }: TestClient, entryId: Id): boolean {
+export function isUploaded({ pool }: TestClient, entryId: Id): boolean {
   const [logKey, seq] = recordPlace(entryId);
   return pool.mailbox?.uploaded[logKey]?.some(([from, to]) => from <= seq && seq < to) === true;
 }

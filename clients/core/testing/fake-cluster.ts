@@ -87,7 +87,7 @@ export class FakeCluster {
   /** The operator's limit of pools for each account. */
   poolsMax = USER_POOLS_MAX;
   /** Pages of chains are small, so that paging is always tested. */
-  pageLinks = 2;
+  chainEntriesPerPage = 2;
   /** Frames take this long to reach a node, and no time to come back. */
   roundTripMs = 0;
   readonly #keptOut = new Set<object>();
@@ -107,7 +107,7 @@ export class FakeCluster {
   relays: () => Omit<Extract<ServerFrame, { type: 'relays' }>, 'type' | 're'> = () => {
     return { urls: [], username: '', credential: '' };
   };
-  /** The level up to which links of accounts are accepted. Below 4, devices renew their keys as they did up to 0.5.0. */
+  /** The cluster version up to which chain entries of accounts are accepted. Below 4, devices renew their keys as they did up to 0.5.0. */
   accountsClusterVersion = Number.POSITIVE_INFINITY;
   /** Replaces a response or a forwarded frame, to imitate a hostile server; undefined drops it. */
   tamper: (frame: ServerFrame, to: ClusterSocket) => ServerFrame | undefined = (frame) => frame;
@@ -184,9 +184,9 @@ export class FakeCluster {
 
   /** [GW-28] The refusal of an offer outside a grace period. */
   lateOffer({ chain: name, ref, links: chainEntries }: OfferFrame): ErrorCode | undefined {
-    const held = (name === 'user' ? this.users : this.pools).get(toHex(ref[1]))?.links ?? [];
+    const stored = (name === 'user' ? this.users : this.pools).get(toHex(ref[1]))?.links ?? [];
     const lost = chainEntries.filter(
-      (chainEntry) => !held.some((it) => equalBytes(it.envelope, chainEntry.envelope)),
+      (chainEntry) => !stored.some((it) => equalBytes(it.envelope, chainEntry.envelope)),
     );
     if (lost.length === 0) return 'CHAIN_LATE';
     for (const { envelope } of lost) {
@@ -295,7 +295,7 @@ export class FakeCluster {
     });
   }
 
-  /** Former members count, because their links are in the pool's chain. */
+  /** Former members count, because their entries are in the pool's chain. */
   sharePool(a: Ref, b: Ref): boolean {
     return [...this.pools.values()].some(
       ({ ref }) => this.isOrWasMember(ref, a) && this.isOrWasMember(ref, b),

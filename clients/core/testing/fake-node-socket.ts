@@ -472,7 +472,7 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
     const stored = chains.get(toHex(ref[1]));
     if (stored === undefined) return refusal('CHAIN_UNKNOWN');
     // A client reads only so many pages of one chain.
-    const length = Math.max(this.#cluster.pageLinks, stored.links.length >> 5);
+    const length = Math.max(this.#cluster.chainEntriesPerPage, stored.links.length >> 5);
     const chainEntries = stored.links.slice(from, from + length);
     const more = from + chainEntries.length < stored.links.length ? 1 : 0;
     const state = stored.states.at(-1);

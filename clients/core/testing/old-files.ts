@@ -103,7 +103,7 @@ export async function poolWithOldFiles(owner: TestDevice, count: number, seed = 
   await visit(owner, async (it) => {
     it.rockpool.setActivePool(it.pool.id);
     await world.time.pass(20_000);
-    await noteTransfers(it);
+    await trackTransfers(it);
   });
   for (let visits = 0; visits < 2; visits++) await visit(owner, () => world.time.pass(20_000));
   return { member, firstId, first };
@@ -121,12 +121,12 @@ export async function addRowsOfFiles(owner: TestDevice): Promise<void> {
 }
 
 /** Fills the history of transfers as the files would have. */
-async function noteTransfers({ engine, pool, openPool, world }: TestClient) {
+async function trackTransfers({ engine, pool, openPool, world }: TestClient) {
   const values = engine.signedIn?.values;
   if (values === undefined) throw new Error('the owner is not signed in');
-  const notes = pool.files.slice(-TRANSFERS_MAX).map((entry) => {
+  const writes = pool.files.slice(-TRANSFERS_MAX).map((entry) => {
     const place = { poolId: openPool.id, deviceId: openPool.deviceId, timeMs: entry.timeMs };
     return trackTransfer(values, entry, place, { direction: 'sent' });
   });
-  await world.time.settled(Promise.all(notes));
+  await world.time.settled(Promise.all(writes));
 }

@@ -2,7 +2,7 @@
 
 import type { Engine } from '../src/engine/engine.ts';
 
-/** Sleeping pools open as passive rooms, which ask no server and no device. So what they show has come while nobody looked. */
+/** A pool that is opened this way asks no server and no device, so what it shows has arrived while it slept. */
 export async function openAllPools(engine: Engine): Promise<void> {
   await engine.sleep.whileOpen(engine.pools.keys(), () => undefined);
   engine.publishNow();

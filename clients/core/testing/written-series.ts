@@ -19,8 +19,8 @@ export function* writtenSeries(headers: readonly RecordHeader[], count: number, 
     new WrittenLog(model, log, () => EMPTY_SIGNATURE);
   const [texts] = headers.slice(0, 1).map((it) => logOf(it, 'first'));
   const logs = headers.map((it) => logOf(it, 'second'));
-  const [notes] = logs;
-  if (texts === undefined || notes === undefined) return;
+  const [relations] = logs;
+  if (texts === undefined || relations === undefined) return;
   const plannedMs = Math.min(...headers.map(({ ms }) => ms)) - weeks * WEEK_MS;
   const dayAt = (series: number, week: number) =>
     dayOf(clockAt(plannedMs + week * WEEK_MS + (2 * series + 1) * DAY_MS));
@@ -33,8 +33,8 @@ export function* writtenSeries(headers: readonly RecordHeader[], count: number, 
     const question = textOfLine({ ...plan, kind: 'planned' });
     const ms = plannedMs + 3 * series;
     const of = yield* texts.add('text', ms, { text: textOfPoll({ question, options: OPTIONS }) });
-    yield* notes.add('poll', ms + 1, { of, multiple: 0 });
-    yield* notes.add('event', ms + 2, { of, ...plan });
+    yield* relations.add('poll', ms + 1, { of, multiple: 0 });
+    yield* relations.add('event', ms + 2, { of, ...plan });
     ids.push(of);
   }
   for (let week = 1; week < weeks + WEEKS_ANSWERED_AHEAD; week++) {

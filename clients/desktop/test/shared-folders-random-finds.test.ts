@@ -366,7 +366,7 @@ t.test("[FOLD-24] a list is not current while a computer's chain cannot be read"
   pool.mailbox.restore();
   const { cluster } = pool.world;
   // The first page of a chain comes at the start, and lacks the link that adds the computer.
-  cluster.pageLinks = 1;
+  cluster.chainEntriesPerPage = 1;
   cluster.refuses = (frame) =>
     frame.type === 'fetch' && toHex(frame.ref[1]) === user ? { code: 'INTERNAL' } : undefined;
   await pool.only(phone);

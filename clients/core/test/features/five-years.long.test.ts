@@ -1,4 +1,4 @@
-// Below level 4 each device gets new keys, and two more logs, every 60 days. One club grows old here, and the tests follow each other.
+// Below cluster version 4 each device gets new keys, and two more logs, every 60 days. One club grows old here, and the tests follow each other.
 
 import { LOG_ENDS_MAX } from '@rockpool/protocol';
 import t from 'tap';

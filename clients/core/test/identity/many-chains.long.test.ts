@@ -19,7 +19,7 @@ function requestsTo({ cluster }: TestWorld): readonly string[] {
 /** A new device of a person who shares a pool with each of `count` friends. */
 async function withFriends(count: number) {
   const world = new TestWorld();
-  world.cluster.pageLinks = CHAIN_PAGE_ENTRIES_MAX;
+  world.cluster.chainEntriesPerPage = CHAIN_PAGE_ENTRIES_MAX;
   const person = () => createTestPerson({ nowMs: world.time.nowMs() });
   const [me, friends] = [person(), Array.from({ length: count }, person)];
   for (const friend of friends) writtenPool(world, [friend, me]);
@@ -57,7 +57,7 @@ t.test('signing up and joining 200 members takes at most 14 round trips', async 
   const { cluster, time } = world;
   const people = Array.from({ length: 200 }, () => createTestPerson({ nowMs: time.nowMs() }));
   const { invites } = writtenPool(world, people);
-  Object.assign(cluster, { roundTripMs: 100, pageLinks: 200, claimed: true });
+  Object.assign(cluster, { roundTripMs: 100, chainEntriesPerPage: 200, claimed: true });
   const startMs = time.nowMs();
   const client = world.device().open(invites[0]);
   await client.succeeds(client.rockpool.createAccount());

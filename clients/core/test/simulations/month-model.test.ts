@@ -2,8 +2,8 @@
 
 import t from 'tap';
 import { Facts } from '../../testing/month/model/facts.ts';
-import { shareActs, storedBy } from '../../testing/month/model/held.ts';
 import { isContested } from '../../testing/month/model/limits.ts';
+import { shareActs, storedBy } from '../../testing/month/model/stored.ts';
 import {
   isTooOldOn,
   mailLimits,

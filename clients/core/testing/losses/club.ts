@@ -82,10 +82,10 @@ export async function extendAll(places: readonly TestDevice[]): Promise<number> 
     const [account, platform] = [await loadAccount(place.store), place.platform()];
     if (account === undefined) continue;
     const { user } = account;
-    for (const held of [account, await loadRetiredKeys(place.store)]) {
+    for (const keyHolder of [account, await loadRetiredKeys(place.store)]) {
       const state = cluster.users.get(toHex(user[1]))?.states.at(-1);
-      if (held === undefined || state === undefined) continue;
-      const { device, keys } = held;
+      if (keyHolder === undefined || state === undefined) continue;
+      const { device, keys } = keyHolder;
       const position = { v: 1, user, seq: state.seq + 1, prev: state.head, time: time.nowMs() };
       const expiry = time.nowMs() + DEVICE_EXTENSION_MAX_MS;
       const link = encodeCbor({ ...position, kind: 'device.extend', device, expiry });

@@ -1,4 +1,4 @@
-// Notes all that devices seal, and works out what a thief could open of it. That is more than the servers' disks ever hold.
+// Records all that devices encrypt, and works out what a thief could open of it. That is more than the servers' disks ever hold.
 
 import { type Bytes, toHex, utf8 } from '@rockpool/protocol';
 import { taggedMac } from '@rockpool/protocol/mailbox';

@@ -2,8 +2,8 @@
 
 import type { Platform } from '../../src/index.ts';
 import { copyOf, Device } from './device.ts';
-import { storedBy } from './model/held.ts';
 import { checkRestart } from './model/same.ts';
+import { storedBy } from './model/stored.ts';
 import { Violation } from './model/violation.ts';
 import type { Scene } from './scene.ts';
 import { type DeviceVerb, personOf } from './steps.ts';

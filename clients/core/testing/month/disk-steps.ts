@@ -1,4 +1,4 @@
-// The steps in which a device is short of room.
+// The steps in which a device is short of disk space.
 
 import { contentOfFile } from './labels.ts';
 import type { InPool, PoolStep } from './message-steps.ts';
@@ -31,6 +31,6 @@ export const DISK_STEPS = {
 } satisfies Partial<Record<DeviceVerb, PoolStep>>;
 
 function becomeShort({ scene, device }: InPool): boolean {
-  for (const facts of scene.allFacts) facts.device(device.name).isShortOfRoom = true;
+  for (const facts of scene.allFacts) facts.device(device.name).isShortOfSpace = true;
   return true;
 }

@@ -6,10 +6,10 @@ import { contentOfFile, labelsIn } from './labels.ts';
 import { checkNothingWaits } from './model/delivered.ts';
 import { checkNewestDraft } from './model/drafts.ts';
 import { checkGone, checkGoneFromDisk } from './model/gone.ts';
-import { shareActs } from './model/held.ts';
 import { EXPIRY_PAUSE_MS, mayPauseExpiry } from './model/limits.ts';
 import { checkSame } from './model/same.ts';
 import type { Screen, Screens, Traces } from './model/screen.ts';
+import { shareActs } from './model/stored.ts';
 import { mailLimits, shareLimits } from './model/time-limits.ts';
 import { Violation } from './model/violation.ts';
 import type { Pool } from './pool.ts';
@@ -61,12 +61,12 @@ export async function meet(scene: Scene): Promise<Meeting> {
     if (scene.isInUse(device.name) && (await scene.signInAgain(device)))
       await world.time.pass(IN_STEP_MS);
   }
-  await scene.look();
+  await scene.check();
   const stored = new Map<string, Traces>();
   for (const { name, disk } of scene.running) stored.set(name, await tracesOnDisk(disk));
   if (madePools.some((pool) => mayPauseExpiry(pool.facts, scene.screensIn(pool), stored))) {
     await world.time.pass(EXPIRY_PAUSE_MS);
-    await scene.look();
+    await scene.check();
   }
   const present = scene.running.filter(
     (it) => scene.isInUse(it.name) && !it.isCutOff && world.hasServers,

@@ -76,9 +76,7 @@ export const MESSAGE_STEPS = {
   read: async ({ scene, device, pool }, which) => {
     const { facts } = scene;
     const shown = (scene.screenOf(device)?.messages ?? []).filter(({ label }) => {
-      return (
-        !facts.message(label).isRelation && (which === 'all' || which.split(',').includes(label))
-      );
+      return !facts.message(label).isNote && (which === 'all' || which.split(',').includes(label));
     });
     // As in the page, the pool is on the screen, and only the entries that are named count as read.
     device.rockpool.setActivePool(pool.id, [], [pool.id]);

@@ -50,7 +50,7 @@ class Planner {
   readonly #hasTimeLimits: boolean;
   /** A second pool with other members, of whom two have a private chat. */
   readonly #hasTeam: boolean;
-  /** More files are sent, and most devices have room for one or two. */
+  /** More files are sent, and most devices have space for one or two. */
   readonly #hasSmallDisks: boolean;
   /** The servers accept no extensions for this many days, so devices renew their keys first. */
   readonly #upgradeDay: number | undefined;
@@ -191,7 +191,7 @@ class Planner {
     const { facts } = this.#scene;
     const files = messages.filter((it) => it.hasContent && facts.message(it.label).isFile);
     if (dice.chance(0.15)) yield `${device} file ${this.#label('m')}`;
-    if (!facts.device(device).isShortOfRoom) {
+    if (!facts.device(device).isShortOfSpace) {
       if (dice.chance(0.6)) yield `${device} small-disk ${dice.between(1, 2)}`;
     } else if (dice.chance(0.15)) yield `${device} free-up`;
     else if (files.length > 0 && dice.chance(0.2))
@@ -229,8 +229,8 @@ class Planner {
     const verb = dice.pick(['reply', 'edit', 'edit', 'delete', 'react', 'react', 'pin']);
     const mustBeOwn = verb === 'edit' || (verb === 'delete' && dice.chance(0.7));
     const choices = screen.messages.filter(({ label }) => {
-      const { isRelation, author, readers } = facts.message(label);
-      return !isRelation && (verb === 'delete' || !readers) && (!mustBeOwn || author === person);
+      const { isNote, author, readers } = facts.message(label);
+      return !isNote && (verb === 'delete' || !readers) && (!mustBeOwn || author === person);
     });
     if (choices.length === 0) return yield* this.#write(device, screen);
     const marked = choices.filter((it) =>

@@ -1,4 +1,4 @@
-// Plays steps with real engines over fakes, and lets the model look after each one.
+// Plays steps with real engines over fakes, and checks the model after each one.
 
 import { createHash } from 'node:crypto';
 import { toBase64url } from '@rockpool/protocol';
@@ -77,7 +77,7 @@ export async function play(
       if (wasPossible) counts[step.verb] = (counts[step.verb] ?? 0) + 1;
       await scene.world.time.pass(STEP_MS);
       watch?.(step, wasPossible, scene);
-      await scene.look();
+      await scene.check();
       hash.update(JSON.stringify(scene.madePools.flatMap((it) => [...scene.screensIn(it)])));
     }
   } catch (error) {
@@ -97,7 +97,7 @@ async function found(scene: Scene): Promise<void> {
   for (const { rockpool } of scene.running)
     scene.pool.id = (await scene.succeed(rockpool.createPool('Club'))).poolId;
   scene.facts.join(FOUNDER);
-  await scene.look();
+  await scene.check();
 }
 
 async function take(scene: Scene, step: Step): Promise<boolean> {

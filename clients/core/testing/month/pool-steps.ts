@@ -3,9 +3,9 @@
 import type { PoolRules } from '../../src/index.ts';
 import { tracesOnDisk } from './find-traces.ts';
 import type { InPool, PoolStep } from './message-steps.ts';
-import { storedBy } from './model/held.ts';
 import { checkLacks } from './model/private.ts';
 import { checkShown } from './model/stays.ts';
+import { storedBy } from './model/stored.ts';
 import { seeLimit, setLimit } from './model/time-limits.ts';
 import { type DeviceVerb, personOf } from './steps.ts';
 

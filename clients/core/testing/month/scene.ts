@@ -164,10 +164,10 @@ export class Scene {
   }
 
   /** Checks what must hold at any moment. */
-  async look(): Promise<void> {
+  async check(): Promise<void> {
     await this.#publish(this.running);
     for (const device of this.running) this.#see(device);
-    this.mailbox.look();
+    this.mailbox.readNewItems();
     for (const device of this.devices.values()) await this.#checkAccess(device);
     for (const pool of this.madePools) {
       for (const [name, screen] of this.screensIn(pool)) {
@@ -204,7 +204,7 @@ export class Scene {
       device.ids.add(id);
       device.disk.ids.add(id);
       for (const facts of this.allFacts) {
-        facts.relationKeys(device.name, id);
+        facts.setKeys(device.name, id);
         facts.device(device.name).isClockAhead = device.clockAheadMs > 0;
       }
     }

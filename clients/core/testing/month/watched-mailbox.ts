@@ -32,8 +32,8 @@ export class WatchedMailbox {
     else mailbox.state = event;
   }
 
-  /** Notes the items that are new. Sealed bytes stay readable in this simulation. */
-  look(): void {
+  /** Encrypted bytes stay readable in this simulation. */
+  readNewItems(): void {
     const { disk, backup } = this.#mailbox;
     for (const { kind, name, data } of [...disk.items, ...backup.disk.items]) {
       if (!['key', 'records', 'file'].includes(kind) || this.#read.has(data)) continue;

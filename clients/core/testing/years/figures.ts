@@ -54,7 +54,7 @@ function streamsOf(items: readonly StoredItem[] = []): number {
   return new Set(items.map(({ account, kind, name }) => toHex(account) + kind + toHex(name))).size;
 }
 
-/** In percent of the links or bytes that ordinary statements may use. */
+/** In percent of the chain entries or bytes that ordinary statements may use. */
 function fullestOf(chains: readonly StoredChain<unknown>[], bytesMax: number): number {
   const shares = chains.flatMap(({ links: chainEntries }) => [
     chainEntries.length / (CHAIN_ENTRIES_MAX - CHAIN_RESERVED_ENTRIES),

@@ -5,7 +5,7 @@ import t from 'tap';
 import { Cipher, paddedLength } from '../../../src/mailbox/cipher.ts';
 import { decoded, wrappedKeysSchema } from '../../../src/mailbox/forms.ts';
 import {
-  isLeft,
+  isUploaded,
   joinApart,
   textsAt,
   threeApart,
@@ -264,9 +264,12 @@ t.test(
       for (const state of ['down', 'full'] as const) {
         mailbox.state = state;
         const id = await say(client, state);
-        t.same([client.pool.mailbox?.error, isLeft(client, id)], [state, false]);
+        t.same([client.pool.mailbox?.error, isUploaded(client, id)], [state, false]);
         mailbox.state = 'up';
-        await client.until('it is left', () => isLeft(client, id) && !client.pool.mailbox?.error);
+        await client.until(
+          'it is uploaded',
+          () => isUploaded(client, id) && !client.pool.mailbox?.error,
+        );
       }
       for (const disk of [undefined, backup]) {
         mailbox.restore(disk);

@@ -1,7 +1,7 @@
 // Items that end or are deleted on purpose take no other message along, and are not called lost.
 
 import t from 'tap';
-import { DAY_MS, isLeft, textsAt, threeApart, visit } from '../../../testing/apart.ts';
+import { DAY_MS, isUploaded, textsAt, threeApart, visit } from '../../../testing/apart.ts';
 import { act, say } from '../../../testing/conversation.ts';
 import { withoutDefaults } from '../../../testing/defaults.ts';
 import type { TestClient } from '../../../testing/test-client.ts';
@@ -18,7 +18,7 @@ t.test('[BOX-11] a new message does not end with an old one that was left with i
   world.time.jump(0.9 * DAY_MS);
   const id = await visit(a, (client) => say(client, 'New'));
   mailbox.state = 'up';
-  t.ok(await visit(a, (client) => isLeft(client, id)));
+  t.ok(await visit(a, (client) => isUploaded(client, id)));
   world.time.jump(0.2 * DAY_MS);
   t.same(await textsAt(b), ['New']);
   t.equal(await visit(a, errorOf), undefined, 'what has expired is not lost');

@@ -1,7 +1,7 @@
 import t from 'tap';
 import {
   DAY_MS,
-  isLeft,
+  isUploaded,
   joinApart,
   textsAt,
   threeApart,
@@ -29,7 +29,7 @@ t.test(
     const { a, b, c, userB } = await threeApart();
     const id = await visit(a, async (client) => {
       const entryId = await say(client, 'Low tide at six');
-      t.ok(isLeft(client, entryId));
+      t.ok(isUploaded(client, entryId));
       t.equal(waitingFor(client), 2, 'left is not delivered');
       await act(client, (rockpool, poolId) =>
         rockpool.editText(poolId, entryId, 'Low tide at seven'),
@@ -63,13 +63,13 @@ t.test(
         client.rockpool.sendText(client.pool.id, 'Quick'),
       );
       const startMs = world.time.nowMs();
-      t.notOk(isLeft(client, entryId));
-      await client.until('it is left', () => isLeft(client, entryId));
+      t.notOk(isUploaded(client, entryId));
+      await client.until('it is uploaded', () => isUploaded(client, entryId));
       t.ok(world.time.nowMs() - startMs < 200);
       return entryId;
     });
     for (const { name } of world.cluster.nodes) world.cluster.stop(name);
-    t.ok(await visit(a, (client) => isLeft(client, id)));
+    t.ok(await visit(a, (client) => isUploaded(client, id)));
   },
 );
 
@@ -88,7 +88,7 @@ t.test('[BOX-12] while all are online, nothing goes to the mailbox', async (t) =
   await b.losePower();
   const id = await say(a, 'To a sleeping phone');
   await world.time.pass(500);
-  t.ok(isLeft(a, id));
+  t.ok(isUploaded(a, id));
   await a.stop();
 });
 
@@ -278,7 +278,7 @@ t.test('a mailbox that loses everything gets a record three times a day', async 
     while (left.length < 4) {
       mailbox.restore();
       await world.time.pass(5_000);
-      left.push(isLeft(client, id));
+      left.push(isUploaded(client, id));
     }
     t.same(left, [true, true, false, false]);
   });
@@ -299,7 +299,7 @@ t.test(
         await act(client, (rockpool, poolId) => rockpool.withdrawInvite(poolId, id));
       await act(client, (rockpool, poolId) => rockpool.setMailbox(poolId, true));
       const before = putsOf(world).length;
-      t.ok(isLeft(client, await say(client, 'To a hundred')));
+      t.ok(isUploaded(client, await say(client, 'To a hundred')));
       t.equal(putsOf(world).length, before + 1);
     });
     t.equal((await textsAt(member)).at(-1), 'To a hundred');

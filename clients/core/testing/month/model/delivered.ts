@@ -10,7 +10,7 @@ import { Violation } from './violation.ts';
 export function checkDelivered(facts: Facts, device: string, screen: Screen): void {
   const own = screen.messages.flatMap(({ label, copies }) => {
     const message = facts.message(label);
-    const isOwn = message.author === personOf(device) && !message.isRelation;
+    const isOwn = message.author === personOf(device) && !message.isNote;
     // The recipient may have learned at the same time that it is deleted or too old.
     const mayBeGone = message.deletions.length > 0 || isTooOldSomewhere(facts, message);
     // Devices tell how long a log is there, so another record in the same place counts for it.

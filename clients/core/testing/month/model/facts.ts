@@ -10,7 +10,7 @@ export interface Removal {
   readonly by: string;
   readonly timeMs: number;
   /** What that device is known to have had then, by the `order` of each act. */
-  readonly held: ReadonlySet<number>;
+  readonly stored: ReadonlySet<number>;
   /** The people who came in with an invite of the removed. */
   readonly finders: Set<string>;
   /** True once the removed member has joined again, which ends the removal. */
@@ -44,7 +44,7 @@ export interface Message {
   readonly author: string;
   /** The people who can read a whisper or a note. Undefined if it is for the pool. */
   readonly readers: readonly string[] | undefined;
-  readonly isRelation: boolean;
+  readonly isNote: boolean;
   readonly isFile: boolean;
   readonly written: Act;
   readonly deletions: Act[];
@@ -65,13 +65,13 @@ export interface DeviceFacts {
   isStolen: boolean;
   isClockAhead?: boolean;
   /** It may lack files that others have. */
-  isShortOfRoom?: true;
+  isShortOfSpace?: true;
   readonly knownRemovals: Set<Removal>;
   /** The labels of the messages and edits that it has listed, and of the messages that it has listed as read. */
   readonly seen: Set<string>;
   readonly read: Set<string>;
   /** What it has written, and what the devices had that it has met, by the `order` of each act. */
-  readonly held: Set<number>;
+  readonly stored: Set<number>;
   /** The ids of the entries that it has listed as deleted. */
   readonly deleted: Set<string>;
   /** The time limits that it is known to have heard of, each with the latest time at which it did. */
@@ -127,7 +127,7 @@ export class Facts {
       isBeyondMending: false,
       knownRemovals,
       deleted: new Set(),
-      held: new Set(),
+      stored: new Set(),
       heardLimits: new Map(),
       mailedLimits: new Map(),
       seenMs: 0,
@@ -152,7 +152,7 @@ export class Facts {
 
   act(device: string): Act {
     const knownRemovals = new Set(this.device(device).knownRemovals);
-    this.device(device).held.add(this.#order);
+    this.device(device).stored.add(this.#order);
     return {
       device,
       keys: this.device(device).keys,
@@ -170,7 +170,7 @@ export class Facts {
       label,
       author,
       readers: to === undefined ? undefined : [author, to],
-      isRelation: to === author,
+      isNote: to === author,
       isFile,
       written,
       deletions: [],
@@ -210,11 +210,11 @@ export class Facts {
     }
   }
 
-  remove(by: string, of: string, held: Removal['held']): void {
+  remove(by: string, of: string, stored: Removal['stored']): void {
     const removal = {
       of,
       by,
-      held,
+      stored,
       timeMs: this.nowMs(),
       finders: new Set<string>(),
       isOver: false,
@@ -243,7 +243,7 @@ export class Facts {
     return `${name} ${this.device(name).restores}`;
   }
 
-  relationKeys(name: string, keys: string): void {
+  setKeys(name: string, keys: string): void {
     const device = this.device(name);
     if (device.keys !== keys) device.mailedLimits.clear();
     device.keys = keys;
@@ -276,7 +276,7 @@ export class Facts {
     this.device(name).deleted.clear();
     this.device(name).heardLimits.clear();
     this.device(name).mailedLimits.clear();
-    this.device(name).held.clear();
+    this.device(name).stored.clear();
   }
 
   covers({ of, finders }: Removal, device: string): boolean {

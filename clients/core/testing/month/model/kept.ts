@@ -40,7 +40,7 @@ export class Copies {
       if (hasContent || !facts.remains(device) || !holders.delete(facts.lifeOf(device))) continue;
       if ([...holders.values()].some(isThere) || this.#mayHaveGone(message)) continue;
       if (message.written.device !== device && isInBackup(label)) continue;
-      // Another device may have got it since the last look, and be looked at later.
+      // Another device may have got it since the last check, and be checked later.
       if ([...running().values()].some((it) => find(it, label)?.hasContent)) continue;
       throw new Violation('kept', `${device} has dropped the last copy of ${label}`);
     }

@@ -11,13 +11,9 @@ const EXPIRY_LAG_MS = 11 * 60_000;
 /** A device deletes nothing for so long while another one names records that do not come. */
 export const EXPIRY_PAUSE_MS = 5 * 60_000;
 
-export function hasExpired(
-  facts: Facts,
-  { isRelation, times }: Message,
-  keptDays: number,
-): boolean {
+export function hasExpired(facts: Facts, { isNote, times }: Message, keptDays: number): boolean {
   const ageMs = facts.nowMs() - Math.max(...times);
-  return !isRelation && keptDays > 0 && ageMs > keptDays * DAY_MS + EXPIRY_LAG_MS;
+  return !isNote && keptDays > 0 && ageMs > keptDays * DAY_MS + EXPIRY_LAG_MS;
 }
 
 /** A device has what has expired, and may be waiting for the other branch of a forked log. `stored`: by device. */
@@ -42,13 +38,9 @@ export function isExpiring(facts: Facts, message: Message, keptDays: number): bo
 }
 
 /** It is from a time when the person was no member, and an owner had hidden the history from newcomers. */
-export function mayBeWithheld(
-  facts: Facts,
-  { isRelation, times }: Message,
-  person: string,
-): boolean {
+export function mayBeWithheld(facts: Facts, { isNote, times }: Message, person: string): boolean {
   return (
-    !isRelation &&
+    !isNote &&
     facts.hiddenTimes.some(
       (it) =>
         it.person === person && Math.max(...times) >= it.fromMs && Math.min(...times) < it.toMs,
@@ -59,11 +51,11 @@ export function mayBeWithheld(
 /** [BOX-9] Nor does the mailbox bring a person who has returned what is from their earlier membership. A connection does. */
 export function mayLackMailboxKey(
   facts: Facts,
-  { isRelation, times }: Message,
+  { isNote, times }: Message,
   person: string,
 ): boolean {
   const isLater = (toMs: number) => Math.min(...times) < toMs;
-  return !isRelation && facts.hiddenTimes.some((it) => it.person === person && isLater(it.toMs));
+  return !isNote && facts.hiddenTimes.some((it) => it.person === person && isLater(it.toMs));
 }
 
 /** One of its edits is from such a time, so a person who has returned sees the text that they knew. */
@@ -91,7 +83,7 @@ export function removalsAfter(facts: Facts, { device, knownRemovals }: Act): rea
 
 /** Whoever has removed its device or person may have lacked it. */
 export function isContested(facts: Facts, act: Act): boolean {
-  return removalsAfter(facts, act).some(({ held }) => !held.has(act.order));
+  return removalsAfter(facts, act).some(({ stored }) => !stored.has(act.order));
 }
 
 export function mayBeDisowned(facts: Facts, label: string): boolean {

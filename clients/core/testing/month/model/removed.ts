@@ -10,7 +10,7 @@ export function checkRemoved(facts: Facts, device: string, traces: Traces): void
     const text = facts.texts.get(label);
     // Somebody who has left a pool still gets their own notes.
     const applies = ({ of }: { readonly of: string }) =>
-      !text?.message.isRelation || facts.devices.has(of);
+      !text?.message.isNote || facts.devices.has(of);
     const known = removals.find((it) => applies(it) && text?.act.knownRemovals.has(it));
     if (known === undefined) continue;
     const written = `${text?.act.device} wrote it knowing that ${known.of} was removed`;

@@ -60,9 +60,10 @@ export function checkSame(facts: Facts, screens: Screens, how?: 'apart'): void {
       const mayServe = message.readers === undefined || personOf(device) === message.author;
       return mayServe && find(screen, label)?.hasContent;
     });
-    const roomy = among.filter(([device]) => !facts.device(device).isShortOfRoom);
-    if (hasSource) compare(`the content of ${label}`, roomy, (it) => find(it, label)?.hasContent);
-    if (message.isRelation) continue;
+    const withSpace = among.filter(([device]) => !facts.device(device).isShortOfSpace);
+    if (hasSource)
+      compare(`the content of ${label}`, withSpace, (it) => find(it, label)?.hasContent);
+    if (message.isNote) continue;
     for (const own of ofOnePerson(among)) {
       compare(`whether ${label} is unread`, own, (screen) => find(screen, label)?.isUnread);
     }

@@ -69,7 +69,7 @@ function sureLimits(facts: Facts, device: string): readonly TimeLimit[] {
 }
 
 /** It became too old while a limit applied on this device. A removal brings no limit back; only a person's ruling does. */
-export function isTooOldOn(facts: Facts, { isRelation, times }: Message, device: string): boolean {
+export function isTooOldOn(facts: Facts, { isNote, times }: Message, device: string): boolean {
   const { heardLimits, mailedLimits, seenMs } = facts.device(device);
   const lasting = [...heardLimits, ...mailedLimits].filter(
     ([it]) => !mayBeOverruled(facts, it) && !mayBeForked(facts, it),
@@ -79,7 +79,7 @@ export function isTooOldOn(facts: Facts, { isRelation, times }: Message, device:
     const ageMs = Math.min(seenMs, ...heardMs) - Math.min(...times);
     return limit.keptDays > 0 && limit.timeMs <= seenMs && ageMs > limit.keptDays * DAY_MS;
   };
-  return !isRelation && facts.limits.some(hasDeleted);
+  return !isNote && facts.limits.some(hasDeleted);
 }
 
 export function isTooOldSomewhere(facts: Facts, message: Message): boolean {

@@ -8,7 +8,7 @@ import { Violation } from './violation.ts';
 export function checkUnread(facts: Facts, device: string, screen: Screen, isChat = false): void {
   const person = personOf(device);
   const isOfChat = isChat && facts.absences.slice(0, 2).some((it) => it.person === person);
-  const inPool = screen.messages.filter(({ label }) => !facts.message(label).isRelation);
+  const inPool = screen.messages.filter(({ label }) => !facts.message(label).isNote);
   for (const { label, isUnread } of inPool) {
     const message = facts.message(label);
     if (isUnread && (facts.device(device).read.has(label) || message.author === person)) {
