@@ -2,27 +2,20 @@
 
 import type { Id, PoolRules } from '../src/index.ts';
 import { recordPlace } from '../src/records/logs/entry-id.ts';
-import { type TestClient, type TestDevice, TestWorld } from './test-client.ts';
+import { type Steps, type TestClient, type TestDevice, TestWorld } from './test-client.ts';
 
 export const DAY_MS = 24 * 3600 * 1000;
 /** As long as somebody looks at a phone. */
 const VISIT_MS = 3_000;
 
 /** Opens the device, lets it fetch what waits, does the steps, and closes it after a moment. */
-export async function visit<T = undefined>(
-  place: TestDevice,
-  steps?: (client: TestClient) => T | Promise<T>,
-  fragment = '',
-): Promise<T> {
-  const client = place.open(fragment);
-  await place.world.time.pass(VISIT_MS);
-  try {
+export function visit<T = undefined>(place: TestDevice, steps?: Steps<T>, fragment = '') {
+  return place.whileOpen(async (client) => {
+    await place.world.time.pass(VISIT_MS);
     const result = await steps?.(client);
     await place.world.time.pass(VISIT_MS);
     return result as T;
-  } finally {
-    await client.stop();
-  }
+  }, fragment);
 }
 
 export const textsAt = (place: TestDevice) => visit(place, ({ texts }) => texts);

@@ -1,11 +1,10 @@
 // A person with many pools and private chats on devices whose pools sleep, and what such a device asks of its ports.
 
 import { decodeClientFrame } from '@rockpool/protocol';
-import { Engine } from '../src/engine/engine.ts';
 import type { Id, PoolView } from '../src/index.ts';
-import { rockpoolOf } from '../src/rockpool.ts';
 import { textsOf } from './own-devices.ts';
-import { TestClient, type TestDevice, TestWorld } from './test-client.ts';
+import { watchPort } from './ports.ts';
+import { type TestClient, type TestDevice, TestWorld } from './test-client.ts';
 
 /** By then, the pools that have nothing to do sleep. */
 export const ASLEEP_MS = 60_000;
@@ -51,9 +50,9 @@ export async function busyPerson({ groups = 1, chats = 1, hasMailbox = false, po
 }
 
 export async function befriend(me: TestClient, group: Id, poolsSleep: boolean): Promise<Friend> {
-  const { link } = await me.succeeds(me.rockpool.invite(group));
+  const fragment = await me.inviteFragment(group);
   const place = Object.assign(me.world.device(), { poolsSleep });
-  const friend = place.open(link.split('#')[1]);
+  const friend = place.open(fragment);
   await friend.succeeds(friend.rockpool.createAccount());
   await me.until('the welcome comes', () => textsOf(friend.pool).includes('welcome'));
   const [myId = '', userId = ''] = [me, friend].map(({ view }) => view.me?.userId);
@@ -77,15 +76,12 @@ export async function openCounted(place: TestDevice) {
     connections: 0,
     timers: 0,
   };
-  const tab = {};
-  const given = place.platform('', tab);
   const read = () => counts.reads++;
   const onFrame = (frame: Uint8Array) => {
     const decoded = decodeClientFrame(frame);
     counts.requests.push(decoded.ok ? decoded.value.type : 'malformed');
   };
-  const engine = new Engine({
-    ...given,
+  const client = place.open('', (given) => ({
     clock: {
       ...given.clock,
       after: (delayMs, run) =>
@@ -94,33 +90,21 @@ export async function openCounted(place: TestDevice) {
           run();
         }),
     },
-    store: watching(given.store, { get: read, list: read, lastOfEach: read }),
-    peers: watching(given.peers, { create: () => counts.connections++ }),
+    store: watchPort(given.store, { get: read, list: read, lastOfEach: read }),
+    peers: watchPort(given.peers, { create: () => counts.connections++ }),
     ...(given.http && {
-      http: watching(given.http, { send: (it: { path: string }) => counts.requests.push(it.path) }),
+      http: watchPort(given.http, {
+        send: (it: { path: string }) => counts.requests.push(it.path),
+      }),
     }),
     sockets: {
       ...given.sockets,
       open(...args) {
         counts.readsBeforeSocket ||= counts.reads;
-        return watching(given.sockets.open(...args), { send: onFrame });
+        return watchPort(given.sockets.open(...args), { send: onFrame });
       },
     },
-  });
-  const client = new TestClient(place.world, rockpoolOf(engine), tab, engine);
+  }));
   await client.until('it has started', () => client.view.stage === 'signedIn');
   return { client, counts };
-}
-
-function watching<Port extends object>(port: Port, on: Record<string, (first: never) => void>) {
-  return new Proxy(port, {
-    get(target, name: string) {
-      const value: unknown = Reflect.get(target, name);
-      if (typeof value !== 'function') return value;
-      return (...args: never[]) => {
-        on[name]?.(args[0] as never);
-        return Reflect.apply(value, target, args);
-      };
-    },
-  });
 }

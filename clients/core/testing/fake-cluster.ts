@@ -6,7 +6,6 @@ import {
   type ClientFrame,
   ERRORS,
   type ErrorCode,
-  encodeCbor,
   equalBytes,
   equalRefs,
   findDevice,
@@ -130,6 +129,10 @@ export class FakeCluster {
       name: `${i + 1}`,
       up: true,
     }));
+  }
+
+  get isUp(): boolean {
+    return this.nodes.some(({ up }) => up);
   }
 
   nodeStates(): readonly NodeState[] {
@@ -375,13 +378,5 @@ export class FakeCluster {
   #sendNodes(): void {
     for (const socket of this.sockets) socket.push({ type: 'nodes', nodes: this.nodeStates() });
     this.sendPresence();
-  }
-
-  record(bytes: Bytes): void {
-    this.seen.push(bytes);
-  }
-
-  encode(frame: ServerFrame): Bytes {
-    return encodeCbor(frame);
   }
 }

@@ -3,6 +3,7 @@ import {
   type Bytes,
   type ClientFrame,
   decodeClientFrame,
+  encodeCbor,
   enrolmentChallenge,
   equalBytes,
   equalRefs,
@@ -110,7 +111,7 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
   }
 
   send(frame: Bytes): void {
-    this.#cluster.record(frame);
+    this.#cluster.seen.push(frame);
     const { time, roundTripMs } = this.#cluster;
     const arrive = () => {
       if (!this.#open) return;
@@ -131,7 +132,7 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
     const told = this.#cluster.tamper(frame, this);
     if (told === undefined) return;
     this.#cluster.time.defer(() => {
-      if (this.#open) this.#events.onFrame(this.#cluster.encode(told));
+      if (this.#open) this.#events.onFrame(encodeCbor(told));
     });
   }
 

@@ -1,3 +1,5 @@
+// The product's stores in memory, with what only tests need.
+
 import type { Bytes } from '@rockpool/protocol';
 import { MemoryBlobs as Blobs } from '../src/base/memory/memory-blobs.ts';
 import { MemoryKeys as Keys } from '../src/base/memory/memory-keys.ts';
@@ -32,6 +34,14 @@ export class MemoryBlobs extends Blobs {
   readonly flushed: string[] = [];
 
   readonly #originals = new Map<string, MemoryOriginal>();
+
+  /** The copy has the content of linked originals as files of its own. */
+  async copy(): Promise<MemoryBlobs> {
+    const copy = new MemoryBlobs();
+    for (const name of await this.names())
+      await copy.write(name, 0, await this.read(name, 0, Number.POSITIVE_INFINITY));
+    return copy;
+  }
 
   async link(name: string, original: unknown): Promise<boolean> {
     this.#originals.set(name, original as MemoryOriginal);

@@ -1,6 +1,8 @@
-// A complete client for tests: the real engine with fakes, and the actions of a person.
+// The simulated world of the engine's tests and simulations: fake servers and networks in virtual time, devices, and the
+// clients that run the real engine on them.
 
 import { webcrypto } from 'node:crypto';
+import { crc32 } from 'node:zlib';
 import { toBase64url } from '@rockpool/protocol';
 import { Engine } from '../src/engine/engine.ts';
 import { FEATURES } from '../src/features.ts';
@@ -19,6 +21,7 @@ import type { PoolInstance } from '../src/pool/pool-instance.ts';
 import { rockpoolOf } from '../src/rockpool.ts';
 import { hasDefaults } from './defaults.ts';
 import { FAKE_ORIGIN, FakeCluster } from './fake-cluster.ts';
+import { type FakeCrypto, fakeCrypto } from './fake-crypto.ts';
 import { FakeDirectNetwork } from './fake-direct.ts';
 import { FakeNetwork } from './fake-network.ts';
 import { FakeAuthenticator } from './fake-passkeys.ts';
@@ -26,7 +29,9 @@ import { FakePeerNetwork } from './fake-peers.ts';
 import { fakeSockets } from './fake-sockets.ts';
 import { loadFolders } from './load-folders.ts';
 import { MemoryBlobs, MemoryKeys, MemoryStore } from './memory-store.ts';
-import { seededCryptoPort, seededDeviceKeys } from './seeded-crypto.ts';
+import { Dice } from './mesh/dice.ts';
+import { wrapPort } from './ports.ts';
+import { seededCryptoPort, seededDeviceKeys, seededFakeCrypto } from './seeded-crypto.ts';
 import { hasCheapCryptography, isSeeded, newDice } from './test-seed.ts';
 import { VirtualTime } from './virtual-time.ts';
 
@@ -40,12 +45,26 @@ export class TestWorld {
   readonly hasCheapCryptography = hasCheapCryptography();
   readonly hasDefaults = hasDefaults();
   readonly time = new VirtualTime();
-  readonly cluster = new FakeCluster(this.time);
-  readonly peers = new FakePeerNetwork(this.time);
+  readonly cluster: FakeCluster;
+  readonly peers: FakePeerNetwork;
   readonly direct = new FakeDirectNetwork(this.time);
+  readonly #seed: number | undefined;
 
-  constructor() {
+  /** With a seed of its own, the world depends neither on TEST_SEED nor on the tests that ran before. */
+  constructor(seed?: number) {
+    this.#seed = seed;
+    this.cluster = new FakeCluster(this.time, 3, this.cryptoFor('cluster'));
+    this.peers = new FakePeerNetwork(this.time, this.cryptoFor('peers'));
     if (this.hasDefaults) this.cluster.mailbox.state = 'up';
+  }
+
+  /** Each name has dice of its own, so that leaving out a step changes as little else as possible. */
+  diceFor(name: string): Dice {
+    return this.#seed === undefined ? newDice() : new Dice(crc32(`${this.#seed} ${name}`));
+  }
+
+  cryptoFor(name: string): FakeCrypto {
+    return this.#seed === undefined ? fakeCrypto() : seededFakeCrypto(this.diceFor(name));
   }
 
   get adminFragment(): string {
@@ -55,28 +74,29 @@ export class TestWorld {
   device(authenticator = new FakeAuthenticator()): TestDevice {
     return new TestDevice(this, authenticator);
   }
+
+  /** Waits for an action and returns its value. Throws the code if it failed. */
+  async succeeds<T>(action: Promise<ActionResult<T>>): Promise<T> {
+    return resultOf(await this.time.settled(action));
+  }
 }
 
-/** Tracks the asynchronous calls of a port, so that virtual time waits for them. */
-function tracked<T extends object>(time: VirtualTime, port: T): T {
-  return new Proxy(port, {
-    get(target, name, receiver) {
-      const value: unknown = Reflect.get(target, name, receiver);
-      if (typeof value !== 'function') return value;
-      return (...args: unknown[]) => {
-        const result: unknown = Reflect.apply(value, target, args);
-        return result instanceof Promise ? time.track(result) : result;
-      };
-    },
-  });
+export function resultOf<T>(result: ActionResult<T>): T {
+  if (!result.ok) throw new Error(result.error.code);
+  return result.value;
 }
+
+export const fragmentOf = (link: string) => link.slice(link.indexOf('#') + 1);
+
+export type Steps<T> = (client: TestClient) => T | Promise<T>;
 
 /** A browser profile. Its store, blobs and keys survive closed tabs. */
 export class TestDevice {
   readonly world: TestWorld;
   readonly authenticator: FakeAuthenticator;
   store = new MemoryStore();
-  readonly blobs = new MemoryBlobs();
+  blobs = new MemoryBlobs();
+  keys = new MemoryKeys();
   readonly network = new FakeNetwork();
   kind: Platform['deviceKind'] = 'browser';
   /** Whether it can open direct connections, as an agent can. */
@@ -87,10 +107,13 @@ export class TestDevice {
   clockAheadMs = 0;
   /** Lets a short history be longer than the view. */
   entriesShown: number | undefined;
+  /** The length of the view of a pool that is not on the screen. */
+  entriesUnshown: number | undefined;
   /** As in a browser. */
   poolsSleep = false;
   firstScreen: Platform['firstScreen'];
-  keys = new MemoryKeys();
+  /** With dice, the device draws all its randomness and keys from them. */
+  dice: Dice | undefined;
 
   constructor(world: TestWorld, authenticator: FakeAuthenticator) {
     this.world = world;
@@ -110,25 +133,24 @@ export class TestDevice {
   platform(fragment = '', owner: object = {}): Platform {
     const { time, cluster, peers } = this.world;
     const subtle = webcrypto.subtle as unknown as Parameters<typeof createWebCrypto>[0];
-    const dice = this.world.hasCheapCryptography ? newDice() : undefined;
+    const dice = this.dice ?? (this.world.hasCheapCryptography ? newDice() : undefined);
     return {
       clock: {
         nowMs: () => time.nowMs() + this.clockAheadMs,
         after: (delayMs, run) => time.after(delayMs, run),
       },
-      random: { bytes: cluster.crypto.bytes },
+      random: this.dice ?? { bytes: cluster.crypto.bytes },
       sockets: fakeSockets(cluster, owner),
       http: cluster.mailbox.port(() => !cluster.isKeptOut(owner)),
       peers: peers.port(owner),
       ...(this.hasDirectPort ? { direct: this.world.direct.port(owner) } : {}),
       network: this.network,
-      store: tracked(time, this.store),
-      blobs: tracked(time, this.blobs),
-      keys: tracked(
-        time,
+      store: this.#tracked(this.store),
+      blobs: this.#tracked(this.blobs),
+      keys: this.#tracked(
         dice ? seededDeviceKeys(dice, this.keys) : createDeviceKeys(subtle, this.keys),
       ),
-      crypto: tracked(time, dice ? seededCryptoPort(dice) : createWebCrypto(subtle)),
+      crypto: this.#tracked(dice ? seededCryptoPort(dice) : createWebCrypto(subtle)),
       passkeys: this.authenticator.port(FAKE_ORIGIN),
       deviceKind: this.kind,
       ...(this.poolsSleep && { poolsSleep: true }),
@@ -139,10 +161,31 @@ export class TestDevice {
     };
   }
 
-  open(fragment = ''): TestClient {
-    const tab = {};
-    const engine = new Engine(this.platform(fragment, tab), this.entriesShown);
+  /** Makes virtual time wait for the port's calls. With dice, no call leaves the thread, so none needs that. */
+  #tracked<Port extends object>(port: Port): Port {
+    if (this.dice) return port;
+    return wrapPort(port, (call) => {
+      const result = call();
+      return result instanceof Promise ? this.world.time.track(result) : result;
+    });
+  }
+
+  /** Starts an engine. `replace` returns the ports that it gets in place of the usual ones. */
+  open(fragment = '', replace?: (usual: Platform) => Partial<Platform>, tab = {}): TestClient {
+    const usual = this.platform(fragment, tab);
+    const platform = { ...usual, ...replace?.(usual) };
+    const engine = new Engine(platform, this.entriesShown, this.entriesUnshown);
     return new TestClient(this.world, rockpoolOf(engine), tab, engine);
+  }
+
+  /** Runs an engine for as long as the steps take. */
+  async whileOpen<T>(steps: Steps<T>, fragment = ''): Promise<T> {
+    const client = this.open(fragment);
+    try {
+      return await steps(client);
+    } finally {
+      await client.stop();
+    }
   }
 }
 
@@ -210,11 +253,8 @@ export class TestClient {
     return this.world.time.until(description, condition, limitMs);
   }
 
-  /** Waits for an action and returns its value. Throws the code if it failed. */
-  async succeeds<T>(action: Promise<ActionResult<T>>): Promise<T> {
-    const result = await this.world.time.settled(action);
-    if (!result.ok) throw new Error(result.error.code);
-    return result.value;
+  succeeds<T>(action: Promise<ActionResult<T>>): Promise<T> {
+    return this.world.succeeds(action);
   }
 
   /** Waits for an action that must fail, and returns its code. */
@@ -226,6 +266,14 @@ export class TestClient {
   /** With the defaults, it can be restored, like one that the web client makes. */
   async createAccount(): Promise<void> {
     await this.succeeds(this.rockpool.createAccount(undefined, this.world.hasDefaults));
+  }
+
+  /** Signs in with the passkey, or with this paper key, if the device asks for that. Resolves with whether it has asked. */
+  async signInIfAsked(paperKey?: string): Promise<boolean> {
+    if (this.view.stage !== 'signedOut') return false;
+    const { rockpool } = this;
+    await this.succeeds(paperKey ? rockpool.recoverAccount(paperKey, false) : rockpool.signIn());
+    return true;
   }
 
   /** With the defaults, its mailbox and its backup are on, as the web client makes it. */
@@ -240,9 +288,8 @@ export class TestClient {
     return this.succeeds(this.rockpool.sendText(this.pool.id, text));
   }
 
-  async inviteFragment(): Promise<string> {
-    const { link } = await this.succeeds(this.rockpool.invite(this.pool.id));
-    return link.slice(link.indexOf('#') + 1);
+  async inviteFragment(poolId = this.pool.id, uses?: number): Promise<string> {
+    return fragmentOf((await this.succeeds(this.rockpool.invite(poolId, uses))).link);
   }
 
   /** Breaks the path to the node without notifying this side. */

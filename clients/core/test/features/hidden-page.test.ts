@@ -4,7 +4,7 @@ import { utf8 } from '@rockpool/protocol';
 import t from 'tap';
 import { deliveryStatus } from '../../src/index.ts';
 import { join } from '../../testing/conversation.ts';
-import { fileOf, TestClient, type TestDevice, twoInAPool } from '../../testing/index.ts';
+import { fileOf, type TestClient, type TestDevice, twoInAPool } from '../../testing/index.ts';
 import { createPoint } from '../../testing/mesh/cheap-crypto.ts';
 import { Page } from '../../testing/phones/page.ts';
 import { seededKeyPort } from '../../testing/seeded-crypto.ts';
@@ -24,7 +24,7 @@ async function twoPhones() {
   const open = async (device: TestDevice, options = {}) => {
     const page = new Page(device, options);
     await time.pass(SETTLED_MS);
-    return Object.assign(new TestClient(world, page.rockpool, page), { page });
+    return Object.assign(page.client, { page });
   };
   const subscribe = (client: TestClient) => {
     const keys = { key: createPoint(newDice()), auth: new Uint8Array(16) };

@@ -1,5 +1,6 @@
 // After a failure thousands of clients return at once. One that gave up waiting would lose its place in the node's queue.
 
+import { encodeCbor } from '@rockpool/protocol';
 import t from 'tap';
 import {
   HEARTBEAT_MS,
@@ -20,7 +21,7 @@ async function returnToCrowdedNode(waitMs: number, isAlive: boolean) {
     if (before.has(socket)) return frame;
     opened.add(socket);
     if (frame.type === 'hello' || (isAlive && frame.type !== 'ok')) return frame;
-    if (isAlive) time.after(waitMs, () => socket.pushBytes(cluster.encode(frame)));
+    if (isAlive) time.after(waitMs, () => socket.pushBytes(encodeCbor(frame)));
     return undefined;
   };
   const client = placeB.open();
@@ -43,7 +44,7 @@ t.test('a device connects although each socket first waits for a dead address', 
   await b.stop();
   cluster.tamper = (frame, socket) => {
     if (frame.type !== 'hello') return frame;
-    time.after(HELLO_TIMEOUT_MS + 1_000, () => socket.pushBytes(cluster.encode(frame)));
+    time.after(HELLO_TIMEOUT_MS + 1_000, () => socket.pushBytes(encodeCbor(frame)));
     return undefined;
   };
   const client = placeB.open();

@@ -11,10 +11,8 @@ import { loadAccount } from '../../src/identity/account.ts';
 import { loadRetiredKeys } from '../../src/identity/retired-keys.ts';
 import { visit } from '../apart.ts';
 import { FakeAuthenticator } from '../fake-passkeys.ts';
-import { type TestClient, type TestDevice, TestWorld } from '../test-client.ts';
+import { type Steps, type TestClient, type TestDevice, TestWorld } from '../test-client.ts';
 import { Encrypted } from './encrypted.ts';
-
-type Steps<T> = (client: TestClient) => T | Promise<T>;
 
 export class Club {
   readonly world = new TestWorld();
@@ -48,10 +46,7 @@ export class Club {
         if (this.poolId !== '') return;
         this.poolId = (await client.succeeds(rockpool.createPool('Harbour'))).poolId;
         await client.succeeds(rockpool[hasBackup ? 'setBackup' : 'setMailbox'](this.poolId, true));
-        const { link } = await client.succeeds(
-          rockpool.invite(this.poolId, Object.keys(people).length - 1),
-        );
-        fragment = link.slice(link.indexOf('#') + 1);
+        fragment = await client.inviteFragment(this.poolId, Object.keys(people).length - 1);
       };
       await visit(place, arrive, fragment);
     }
@@ -62,12 +57,8 @@ export class Club {
   /** Signs in if the device asks for that, and opens the pool without reading it. */
   visit<T = undefined>(place: TestDevice, steps?: Steps<T>, paperKey?: string): Promise<T> {
     return visit(place, async (client) => {
-      const { rockpool, view } = client;
-      if (view.stage === 'signedOut')
-        await client.succeeds(
-          paperKey ? rockpool.recoverAccount(paperKey, false) : rockpool.signIn(),
-        );
-      rockpool.setActivePool(this.poolId, [], [this.poolId]);
+      await client.signInIfAsked(paperKey);
+      client.rockpool.setActivePool(this.poolId, [], [this.poolId]);
       await this.world.time.pass(3_000);
       return (await steps?.(client)) as T;
     });

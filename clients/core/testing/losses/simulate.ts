@@ -5,9 +5,9 @@ import { readPaperText, toHex } from '@rockpool/protocol';
 import { paperKeyOf } from '../../src/identity/paper-signer.ts';
 import { DAY_MS } from '../apart.ts';
 import { userOf } from '../conversation.ts';
+import { Dice } from '../mesh/dice.ts';
 import { textsOf } from '../own-devices.ts';
-import { seeded } from '../seeded.ts';
-import { fileOf, type TestClient, type TestDevice } from '../test-client.ts';
+import { fileOf, type Steps, type TestClient, type TestDevice } from '../test-client.ts';
 import { addPaperKey, addSpare, Club, extendAll, replacePasskey } from './club.ts';
 import type { Loot } from './encrypted.ts';
 
@@ -31,7 +31,7 @@ export class Losses {
   /** The steps so far, for the report of a failure. */
   readonly story: string[] = [];
   readonly #club = new Club();
-  readonly #random: () => number;
+  readonly #dice: Dice;
   readonly #written: string[] = [];
   readonly #files: string[] = [];
   /** `from` is the number of texts that were written before the removal. */
@@ -45,7 +45,7 @@ export class Losses {
   }));
 
   constructor(seed: number) {
-    this.#random = seeded(seed);
+    this.#dice = new Dice(seed);
   }
 
   /** Throws at the first violation. Resolves with the number of thieves who open something from before their removal. */
@@ -224,12 +224,12 @@ export class Losses {
     const { pool, ownPool, view, files } = client;
     assert.deepEqual(
       {
-        ...{
-          name: view.me?.name,
-          pool: pool.name,
-          members: pool.members.map((it) => it.name).sort(),
-        },
-        ...{ texts: textsOf(pool), notes: textsOf(ownPool), draft: pool.draft },
+        name: view.me?.name,
+        pool: pool.name,
+        members: pool.members.map((it) => it.name).sort(),
+        texts: client.texts,
+        notes: textsOf(ownPool),
+        draft: pool.draft,
         files: files
           .filter(({ transfer }) => transfer.state === 'complete')
           .map((it) => it.name)
@@ -277,7 +277,7 @@ export class Losses {
     this.#addThief(`a spare passkey of ${person.name}`, { passkeySecrets });
   }
 
-  #visit<T>(person: Person, steps: (client: TestClient) => T | Promise<T>): Promise<T> {
+  #visit<T>(person: Person, steps: Steps<T>): Promise<T> {
     return this.#club.visit(inUse(person), steps, signingPaper(person));
   }
 
@@ -293,6 +293,6 @@ export class Losses {
   }
 
   #pick<T>(all: readonly T[]): T {
-    return all[Math.floor(this.#random() * all.length)] as T;
+    return all[this.#dice.between(0, all.length - 1)] as T;
   }
 }

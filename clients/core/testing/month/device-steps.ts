@@ -1,7 +1,8 @@
 // The steps in which devices come, go, and are added, lost, copied or removed. Each resolves with whether it was possible.
 
 import type { Platform } from '../../src/index.ts';
-import { copyOf, Device } from './device.ts';
+import { DAY_MS } from '../apart.ts';
+import { copyOf, type Device } from './device.ts';
 import { checkRestart } from './model/same.ts';
 import { storedBy } from './model/stored.ts';
 import { Violation } from './model/violation.ts';
@@ -10,7 +11,6 @@ import { type DeviceVerb, personOf } from './steps.ts';
 
 export const KINDS: readonly Platform['deviceKind'][] = ['browser', 'phone', 'desktop', 'anchor'];
 
-const DAY_MS = 24 * 3_600_000;
 /** Long enough for what a device does by itself after a change. */
 const QUIET_MS = 3_000;
 
@@ -55,11 +55,10 @@ export const ARRIVAL_STEPS = {
     const { backup, kind = 'browser' } = scene.devices.get(origin) ?? {};
     const isRemoved = scene.facts.removals.some(({ of }) => of === origin);
     if (backup === undefined || !isRemoved || scene.devices.has(name)) return false;
-    const device = new Device(scene.world, name, kind);
-    device.disk = await copyOf(backup);
+    const device = Object.assign(scene.newDevice(name, kind), await copyOf(backup));
     scene.devices.set(name, device);
     for (const facts of scene.allFacts) facts.addDevice(name, origin).isStolen = true;
-    await device.start();
+    await scene.switchOn(device);
     return true;
   },
 } satisfies Partial<Record<DeviceVerb, ArrivalStep>>;
@@ -78,19 +77,19 @@ export const DEVICE_STEPS = {
     await scene.stop(device);
     device.isCutOff = true;
     device.clockAheadMs = Number(days) * DAY_MS;
-    await device.start();
+    await scene.switchOn(device);
     return true;
   },
   copy: async (scene, device) => {
     await scene.stop(device);
-    device.backup = await copyOf(device.disk);
+    device.backup = await copyOf(device);
     for (const facts of scene.allFacts) facts.copy(device.name);
     return true;
   },
   restore: async (scene, device) => {
     if (device.backup === undefined || !scene.isInUse(device.name)) return false;
     await scene.stop(device);
-    device.disk = await copyOf(device.backup);
+    Object.assign(device, await copyOf(device.backup));
     for (const facts of scene.allFacts) facts.restore(device.name);
     return true;
   },
@@ -147,7 +146,7 @@ async function restart(scene: Scene, device: Device): Promise<boolean> {
   if (shown.length === 0) return false;
   await scene.stop(device);
   device.isCutOff = true;
-  await device.start();
+  await scene.switchOn(device);
   await world.time.pass(100);
   for (const { pool, before } of shown) {
     const after = scene.screenOf(device, pool);

@@ -1,6 +1,6 @@
 // Looks for the labels of texts in all places where a device may keep them.
 
-import type { ActionResult } from '../../src/index.ts';
+import { resultOf } from '../test-client.ts';
 import type { Device, Disk } from './device.ts';
 import { labelsIn } from './labels.ts';
 import type { Traces } from './model/screen.ts';
@@ -45,9 +45,4 @@ export async function tracesInExport({ rockpool }: Device): Promise<Traces> {
     }
   }
   return traces;
-}
-
-export function resultOf<T>(result: ActionResult<T>): T {
-  if (!result.ok) throw new Error(`an action has failed with ${result.error.code}`);
-  return result.value;
 }

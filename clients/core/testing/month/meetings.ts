@@ -39,7 +39,7 @@ export async function useMailbox(scene: Scene, mode: string): Promise<void> {
   await scene.stop(founder);
   await scene.start(founder);
   await scene.world.time.pass(TURN_MS);
-  await scene.succeed(founder.rockpool.setMailbox(scene.pools.club.id ?? '', true));
+  await scene.world.succeeds(founder.rockpool.setMailbox(scene.pools.club.id ?? '', true));
 }
 
 /** The club gets a backup. The founder, and whoever signs up later, can restore an empty device. */
@@ -47,8 +47,8 @@ export async function useBackup(scene: Scene): Promise<void> {
   const founder = scene.devices.get(FOUNDER);
   if (!founder || !scene.mailboxMode) return;
   scene.hasBackup = true;
-  await scene.succeed(founder.rockpool.setBackup(scene.pools.club.id ?? '', true));
-  await scene.succeed(founder.rockpool.setRestorable(true));
+  await scene.world.succeeds(founder.rockpool.setBackup(scene.pools.club.id ?? '', true));
+  await scene.world.succeeds(founder.rockpool.setRestorable(true));
 }
 
 /** Returns for each pool the screens of its remaining devices that reach the servers, and so each other. */
@@ -63,17 +63,17 @@ export async function meet(scene: Scene): Promise<Meeting> {
   }
   await scene.check();
   const stored = new Map<string, Traces>();
-  for (const { name, disk } of scene.running) stored.set(name, await tracesOnDisk(disk));
+  for (const device of scene.running) stored.set(device.name, await tracesOnDisk(device));
   if (madePools.some((pool) => mayPauseExpiry(pool.facts, scene.screensIn(pool), stored))) {
     await world.time.pass(EXPIRY_PAUSE_MS);
     await scene.check();
   }
   const present = scene.running.filter(
-    (it) => scene.isInUse(it.name) && !it.isCutOff && world.hasServers,
+    (it) => scene.isInUse(it.name) && !it.isCutOff && world.cluster.isUp,
   );
   const meeting = new Map(madePools.map((pool) => [pool, meetIn(scene, pool, present)]));
   for (const device of present) {
-    checkGoneIn(meeting, device, await tracesOnDisk(device.disk), checkGoneFromDisk);
+    checkGoneIn(meeting, device, await tracesOnDisk(device), checkGoneFromDisk);
     checkGoneIn(meeting, device, await world.time.settled(tracesInLists(device)));
   }
   return meeting;
@@ -142,7 +142,7 @@ async function takeTurns(scene: Scene, devices: readonly Device[]): Promise<void
       await world.time.pass(TURN_MS);
       const { ownPool } = device.rockpool.view();
       if (ownPool && !ownPool.mailbox?.isOn) {
-        await scene.succeed(device.rockpool.setMailbox(ownPool.id, true));
+        await scene.world.succeeds(device.rockpool.setMailbox(ownPool.id, true));
       }
       await answerQuestions(scene);
       for (const [pool, last] of lastScreens)
@@ -158,7 +158,7 @@ async function takeTurns(scene: Scene, devices: readonly Device[]): Promise<void
       checkNothingWaits(facts, name, { ...screen, isNew: false }, 'apart');
   }
   for (const device of devices)
-    checkGoneIn(lastScreens, device, await tracesOnDisk(device.disk), checkGoneFromDisk);
+    checkGoneIn(lastScreens, device, await tracesOnDisk(device), checkGoneFromDisk);
 }
 
 async function answerQuestions(scene: Scene): Promise<void> {
@@ -198,7 +198,7 @@ async function checkFiles(scene: Scene, { name, rockpool }: Device): Promise<voi
   for (const pool of rockpool.view().pools) {
     for (const entry of pool.files.filter(({ transfer }) => transfer.state === 'complete')) {
       const [label = ''] = labelsIn(entry.name);
-      const file = await scene.succeed(rockpool.openFile(pool.id, entry.id));
+      const file = await scene.world.succeeds(rockpool.openFile(pool.id, entry.id));
       const content = await scene.world.time.settled(file.read(0, file.size));
       if (Buffer.compare(content, contentOfFile(label)) === 0) continue;
       throw new Violation('same', `${name} has other bytes for ${label}`);

@@ -25,7 +25,7 @@ export const MESSAGE_STEPS = {
     if (!(await write(at, label, 'text'))) return false;
     const { scene, device, pool } = at;
     if (pool.draft !== drafted(label)) return true;
-    await scene.succeed(device.rockpool.shareDraft(pool.id, ''));
+    await scene.world.succeeds(device.rockpool.shareDraft(pool.id, ''));
     return true;
   },
   reply: async (at, label, to) => {
@@ -38,13 +38,13 @@ export const MESSAGE_STEPS = {
   note: async ({ scene, device: { name, rockpool } }, label) => {
     const { ownPool } = rockpool.view();
     if (ownPool === undefined || scene.pool.name !== 'club') return false;
-    await scene.succeed(rockpool.sendText(ownPool.id, written(label)));
+    await scene.world.succeeds(rockpool.sendText(ownPool.id, written(label)));
     scene.facts.write(name, label, personOf(name));
     return true;
   },
   draft: async ({ scene, device, pool }, label) => {
     if (scene.facts.texts.has(label)) return false;
-    await scene.succeed(device.rockpool.shareDraft(pool.id, drafted(label)));
+    await scene.world.succeeds(device.rockpool.shareDraft(pool.id, drafted(label)));
     scene.facts.drafts.push({ ...scene.facts.act(device.name), label });
     return true;
   },
@@ -140,9 +140,9 @@ async function write(
     Object.keys(options).length > 0 ||
     pool.chat?.state === 'starting' ||
     !scene.facts.remains(device.name);
-  if (!mayFail) await scene.succeed<unknown>(sending);
+  if (!mayFail) await scene.world.succeeds<unknown>(sending);
   else if (!(await scene.attempt(sending))) return false;
-  const { entryId } = await scene.succeed(sending);
+  const { entryId } = await scene.world.succeeds(sending);
   const { chat, entries = [] } = scene.pool.viewOn(device) ?? {};
   // [CHAT-3]
   const isWhispered = entries.some((it) => it.id === entryId && 'isInChat' in it);
@@ -153,10 +153,8 @@ async function write(
 }
 
 /** The view does not tell through which pool a chat has whispered. */
-function storingPool({ madePools }: Scene, { name, disk }: Device, label: string): Pool {
-  const keys = [...disk.store.rows].flatMap(([key, row]) =>
-    labelsIn(row).includes(label) ? key : [],
-  );
+function storingPool({ madePools }: Scene, { name, store }: Device, label: string): Pool {
+  const keys = [...store.rows].flatMap(([key, row]) => (labelsIn(row).includes(label) ? key : []));
   const pool = madePools.find(({ id }) => keys.some((key) => key.startsWith(`record2/${id}/`)));
   if (pool === undefined) throw new Error(`${name} has stored ${label} in no pool`);
   return pool;

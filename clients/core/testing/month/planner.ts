@@ -62,9 +62,9 @@ class Planner {
   constructor(scene: Scene, options: PlanOptions) {
     this.#scene = scene;
     this.#options = options;
-    this.#dice = scene.world.dice('the plan');
+    this.#dice = scene.world.diceFor('the plan');
     this.#hasTimeLimits = this.#dice.chance(0.3);
-    const dice = scene.world.dice('the ingredients');
+    const dice = scene.world.diceFor('the ingredients');
     this.#hasTeam = dice.chance(0.35);
     this.#hasSmallDisks = dice.chance(0.3);
     this.#upgradeDay = dice.chance(0.4) ? dice.between(65, 100) : undefined;
@@ -289,7 +289,7 @@ class Planner {
     const own = this.#remaining().filter((it) => personOf(it) === personOf(lost));
     const isNew = own.length === 0 || dice.chance(0.3);
     const remover = isNew ? this.#newDevice(lost) : dice.pick(own);
-    if (!this.#scene.world.hasServers) yield 'start-servers';
+    if (!this.#scene.world.cluster.isUp) yield 'start-servers';
     if (isNew) yield `${remover} sign-in ${dice.pick(KINDS)}`;
     yield `${remover} shut-out ${lost}`;
     yield* this.#tryToComeBack(lost, remover);

@@ -1,7 +1,6 @@
 // Plays steps with real engines over fakes, and checks the model after each one.
 
 import { createHash } from 'node:crypto';
-import { toBase64url } from '@rockpool/protocol';
 import { ARRIVAL_STEPS, DEVICE_STEPS, signUp } from './device-steps.ts';
 import { DISK_STEPS } from './disk-steps.ts';
 import { checkExport, gather, meet, useBackup, useMailbox } from './meetings.ts';
@@ -85,17 +84,17 @@ export async function play(
     violation = error instanceof Violation ? error : new Violation('works', stack ?? `${error}`);
   }
   for (const device of scene.running) await device.stop();
-  for (const { disk } of scene.devices.values()) {
-    for (const [key, row] of disk.store.rows) hash.update(key).update(row);
+  for (const { store } of scene.devices.values()) {
+    for (const [key, row] of store.rows) hash.update(key).update(row);
   }
   return { steps, counts, trace: hash.digest('hex').slice(0, 16), ...(violation && { violation }) };
 }
 
 async function found(scene: Scene): Promise<void> {
-  const fragment = `admin=${toBase64url(scene.world.cluster.adminToken)}`;
+  const fragment = scene.world.adminFragment;
   if (!(await signUp(scene, FOUNDER, fragment))) throw new Error('the founder got no account');
   for (const { rockpool } of scene.running)
-    scene.pool.id = (await scene.succeed(rockpool.createPool('Club'))).poolId;
+    scene.pool.id = (await scene.world.succeeds(rockpool.createPool('Club'))).poolId;
   scene.facts.join(FOUNDER);
   await scene.check();
 }

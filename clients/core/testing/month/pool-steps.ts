@@ -1,6 +1,7 @@
 // The steps in which a person changes the pool: its rules, invites, roles and members, and rulings after a removal.
 
 import type { PoolRules } from '../../src/index.ts';
+import { fragmentOf } from '../test-client.ts';
 import { tracesOnDisk } from './find-traces.ts';
 import type { InPool, PoolStep } from './message-steps.ts';
 import { checkLacks } from './model/private.ts';
@@ -17,10 +18,10 @@ export const POOL_STEPS = {
   create: async ({ scene, device: { name, rockpool } }) => {
     const { team } = scene.pools;
     if (team.id !== undefined) return false;
-    team.id = (await scene.succeed(rockpool.createPool('Team'))).poolId;
+    team.id = (await scene.world.succeeds(rockpool.createPool('Team'))).poolId;
     team.facts.join(name);
-    if (scene.mailboxMode) await scene.succeed(rockpool.setMailbox(team.id, true));
-    if (scene.hasBackup) await scene.succeed(rockpool.setBackup(team.id, true));
+    if (scene.mailboxMode) await scene.world.succeeds(rockpool.setMailbox(team.id, true));
+    if (scene.hasBackup) await scene.world.succeeds(rockpool.setBackup(team.id, true));
     return true;
   },
   /** Starts the chat, or accepts the request for it. */
@@ -33,7 +34,7 @@ export const POOL_STEPS = {
     const starting = device.rockpool.startChat(pool.id, userId);
     if (!(await scene.attempt(starting))) return false;
     scene.chatPartner ??= person;
-    chat.id ??= (await scene.succeed(starting)).poolId;
+    chat.id ??= (await scene.world.succeeds(starting)).poolId;
     if (!chat.facts.members.has(personOf(device.name))) chat.facts.join(device.name);
     return true;
   },
@@ -48,8 +49,8 @@ export const POOL_STEPS = {
   invite: async ({ scene, device, pool }, label, uses) => {
     const inviting = device.rockpool.invite(pool.id, Number(uses));
     if (!(await scene.attempt(inviting))) return false;
-    const { id, link } = await scene.succeed(inviting);
-    const fragment = link.slice(link.indexOf('#') + 1);
+    const { id, link } = await scene.world.succeeds(inviting);
+    const fragment = fragmentOf(link);
     scene.invites.set(label, { id, fragment, device: device.name, pool: scene.pool });
     return true;
   },
@@ -81,14 +82,14 @@ export const POOL_STEPS = {
     return true;
   },
   lacks: async ({ device }, label) => {
-    checkLacks(device.name, label, await tracesOnDisk(device.disk));
+    checkLacks(device.name, label, await tracesOnDisk(device));
     return true;
   },
 } satisfies Partial<Record<DeviceVerb, PoolStep>>;
 
 /** As in the page, somebody who leaves is told if files on this device may exist with nobody else. */
 async function filesInLeaveWarning({ scene, device, pool }: InPool): Promise<readonly string[]> {
-  const { pools } = await scene.succeed(device.rockpool.storage());
+  const { pools } = await scene.world.succeeds(device.rockpool.storage());
   if (!pools.some(({ poolId, onlyMineFiles }) => poolId === pool.id && onlyMineFiles)) return [];
   const shown = scene.screenOf(device)?.messages ?? [];
   return shown.filter(({ hasContent }) => hasContent).map(({ label }) => label);

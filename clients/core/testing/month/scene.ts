@@ -1,8 +1,10 @@
 // The devices of a run, and the facts that the model has about them. All steps act on it.
 
 import type { ActionResult, ClientView, Platform } from '../../src/index.ts';
+import { FakeAuthenticator } from '../fake-passkeys.ts';
+import { TestWorld } from '../test-client.ts';
 import { Device } from './device.ts';
-import { resultOf, tracesOnDisk } from './find-traces.ts';
+import { tracesOnDisk } from './find-traces.ts';
 import { checkDelivered } from './model/delivered.ts';
 import { checkDraftEnds } from './model/drafts.ts';
 import type { Facts } from './model/facts.ts';
@@ -18,7 +20,6 @@ import { Pool } from './pool.ts';
 import { readScreen } from './read-screen.ts';
 import { type MailboxMode, type PoolName, personOf } from './steps.ts';
 import { WatchedMailbox } from './watched-mailbox.ts';
-import { World } from './world.ts';
 
 export interface Invite {
   readonly id: string;
@@ -28,7 +29,7 @@ export interface Invite {
 }
 
 export class Scene {
-  readonly world: World;
+  readonly world: TestWorld;
   readonly pools: Readonly<Record<PoolName, Pool>>;
   /** The one in which the steps act. */
   pool: Pool;
@@ -42,17 +43,15 @@ export class Scene {
   readonly invites = new Map<string, Invite>();
   /** By person. */
   readonly userIds = new Map<string, string>();
+  readonly #authenticators = new Map<string, FakeAuthenticator>();
   readonly #screens = new WeakMap<ClientView, Map<Pool, Screen | undefined>>();
 
   constructor(seed: number) {
-    this.world = new World(seed);
+    this.world = new TestWorld(seed);
     const poolOf = (name: PoolName) => new Pool(name, () => this.world.time.nowMs());
     this.pools = { club: poolOf('club'), team: poolOf('team'), chat: poolOf('chat') };
     this.pool = this.pools.club;
     this.mailbox = new WatchedMailbox(this.world.cluster.mailbox);
-    this.world.beforeStart = async () => {
-      if (this.mailboxMode === 'apart') for (const device of this.running) await this.stop(device);
-    };
   }
 
   get facts(): Facts {
@@ -75,13 +74,28 @@ export class Scene {
 
   /** Whether the pool's mailbox works for this device. */
   hasMailbox(device: Device, pool: Pool): boolean {
-    const { hasServers, cluster } = this.world;
-    const isReached = hasServers && !device.isCutOff && cluster.mailbox.state === 'up';
+    const { cluster } = this.world;
+    const isReached = cluster.isUp && !device.isCutOff && cluster.mailbox.state === 'up';
     return isReached && pool.viewOn(device)?.mailbox?.isOn === true;
   }
 
   get running(): readonly Device[] {
     return [...this.devices.values()].filter(({ isOn }) => isOn);
+  }
+
+  /** The devices of a person share their passkeys. */
+  newDevice(name: string, kind: Platform['deviceKind']): Device {
+    const person = personOf(name);
+    const authenticator =
+      this.#authenticators.get(person) ?? new FakeAuthenticator(this.world.cryptoFor(person));
+    this.#authenticators.set(person, authenticator);
+    return new Device(this.world, authenticator, name, kind);
+  }
+
+  /** In the mode `apart`, all other devices stop first. */
+  async switchOn(device: Device, fragment?: string): Promise<void> {
+    if (this.mailboxMode === 'apart') for (const other of this.running) await this.stop(other);
+    await device.start(fragment);
   }
 
   /** Signs a new device in or up with `arrive`. If that fails, the device does not exist. */
@@ -90,8 +104,8 @@ export class Scene {
     { kind, fragment }: { readonly kind: Platform['deviceKind']; readonly fragment?: string },
     arrive: (device: Device) => Promise<ActionResult>,
   ): Promise<boolean> {
-    const device = new Device(this.world, name, kind);
-    await device.start(fragment);
+    const device = this.newDevice(name, kind);
+    await this.switchOn(device, fragment);
     const me = (await this.attempt(arrive(device))) && device.rockpool.view().me;
     if (!me) {
       await device.stop();
@@ -107,7 +121,7 @@ export class Scene {
   /** A person whose sign-in has expired signs in again. A thief has no passkey. */
   async start(device: Device): Promise<void> {
     if (device.isOn) return;
-    await device.start();
+    await this.switchOn(device);
     const isExpired = device.rockpool.view().stage === 'signedOut';
     if (!isExpired || !this.isInUse(device.name)) return;
     await this.signInAgain(device);
@@ -137,10 +151,6 @@ export class Scene {
     const result = await this.world.time.settled(action);
     if (result.ok || result.error.code !== 'DEVICE_FAILED') return result.ok;
     throw new Violation('works', `the action has failed with ${result.error.code}`);
-  }
-
-  async succeed<T>(action: Promise<ActionResult<T>>): Promise<T> {
-    return resultOf(await this.world.time.settled(action));
   }
 
   screenOf(device: Device, pool = this.pool): Screen | undefined {
@@ -182,13 +192,14 @@ export class Scene {
     }
   }
 
-  async #checkAccess({ name, disk, isOn }: Device): Promise<void> {
+  async #checkAccess(device: Device): Promise<void> {
+    const { name, isOn } = device;
     const { chat } = this.pools;
     const closed = this.madePools.filter(({ facts }) => !facts.remains(name));
     const isThird = thirdPersons(chat.facts).includes(personOf(name));
     if (closed.length === 0 && !isThird) return;
-    const onDisk: Traces = isOn ? await tracesOnDisk(disk) : new Map();
-    const traces = new Map([...this.mailbox.tracesFor(disk), ...onDisk]);
+    const onDisk: Traces = isOn ? await tracesOnDisk(device) : new Map();
+    const traces = new Map([...this.mailbox.tracesFor(device), ...onDisk]);
     for (const { facts } of closed) {
       checkRemoved(facts, name, traces);
       // [CHAT-10] A chat is written for its partner from the start.
@@ -202,7 +213,7 @@ export class Scene {
     const id = device.rockpool.view().me?.deviceId;
     if (id !== undefined) {
       device.ids.add(id);
-      device.disk.ids.add(id);
+      device.idsOnDisk.add(id);
       for (const facts of this.allFacts) {
         facts.setKeys(device.name, id);
         facts.device(device.name).isClockAhead = device.clockAheadMs > 0;

@@ -1,4 +1,4 @@
-// The mailbox of a run: its faults, and what somebody could open with a copy of all that it has ever held.
+// The mailbox of a run: its faults, and what somebody could open with a copy of all that it has ever stored.
 
 import { toHex } from '@rockpool/protocol';
 import { decoded, SHORT_ID_BYTES, wrappedKeysSchema } from '../../src/mailbox/forms.ts';
@@ -57,8 +57,8 @@ export class WatchedMailbox {
   }
 
   /** The texts under keys that were granted to any id of this disk. */
-  tracesFor({ ids }: Disk): Traces {
-    const shortIds = [...ids].map((id) => id.slice(0, 2 * SHORT_ID_BYTES));
+  tracesFor({ idsOnDisk }: Disk): Traces {
+    const shortIds = [...idsOnDisk].map((id) => id.slice(0, 2 * SHORT_ID_BYTES));
     const keys = [...this.#keys.values()].filter((it) => shortIds.some((id) => it.devices.has(id)));
     const labels = keys.flatMap((key) => [...key.labels]);
     return new Map(labels.map((label) => [label, "a copy of the mailbox's disk"]));

@@ -1,9 +1,8 @@
 // A phone that stops its page between any two steps. A step is a call of the store, of cryptography or of a server.
 
-import { Engine } from '../../src/engine/engine.ts';
-import type { Platform, Rockpool } from '../../src/index.ts';
-import { rockpoolOf } from '../../src/rockpool.ts';
-import type { TestDevice } from '../test-client.ts';
+import type { Platform } from '../../src/index.ts';
+import { wrapPort } from '../ports.ts';
+import type { TestClient, TestDevice, TestWorld } from '../test-client.ts';
 
 /** For so long, nodes do not notice that a frozen page has stopped answering. */
 const SEEMS_ONLINE_MS = 19_000;
@@ -20,10 +19,9 @@ interface PageOptions {
 }
 
 export class Page {
-  readonly engine: Engine;
-  readonly rockpool: Rockpool;
+  readonly client: TestClient;
   state: 'running' | Stop = 'running';
-  readonly #device: TestDevice;
+  readonly #world: TestWorld;
   /** What has become due while it was stopped. */
   readonly #held: (() => void)[] = [];
   #due: { steps: number; readonly how: Stop } | undefined;
@@ -32,9 +30,8 @@ export class Page {
   #onVisibility = () => {};
 
   constructor(device: TestDevice, options: PageOptions = {}) {
-    this.#device = device;
-    this.engine = new Engine(this.#platform(options));
-    this.rockpool = rockpoolOf(this.engine);
+    this.#world = device.world;
+    this.client = device.open(options.fragment, (usual) => this.#ports(usual, options), this);
   }
 
   setHidden(isHidden: boolean): void {
@@ -48,7 +45,7 @@ export class Page {
   }
 
   stop(how: Stop): void {
-    const { peers, cluster, time } = this.#device.world;
+    const { peers, cluster, time } = this.#world;
     if (this.state !== 'running') return;
     this.state = how;
     this.#due = undefined;
@@ -84,22 +81,14 @@ export class Page {
 
   /** All methods of the port must return promises. */
   #inSteps<Port extends object>(port: Port): Port {
-    return new Proxy(port, {
-      get: (target, name) => {
-        const value: unknown = Reflect.get(target, name);
-        if (typeof value !== 'function') return value;
-        return (...args: unknown[]) => this.#step(() => Reflect.apply(value, target, args));
-      },
-    });
+    return wrapPort(port, (call) => this.#step(call));
   }
 
-  #platform({ fragment, oneWayMs = () => 0, onlySends }: PageOptions): Platform {
-    const platform = this.#device.platform(fragment, this);
-    const { clock, sockets, store, blobs, keys, crypto } = platform;
-    const { cluster, time } = this.#device.world;
+  #ports(usual: Platform, { oneWayMs = () => 0, onlySends }: PageOptions): Partial<Platform> {
+    const { clock, http, sockets, store, blobs, keys, crypto } = usual;
+    const { cluster, time } = this.#world;
     const travel = () => new Promise<void>((arrive) => time.after(oneWayMs(), arrive));
     return {
-      ...platform,
       ...(onlySends && { onlySends }),
       visibility: {
         isHidden: () => this.#isHidden,
@@ -125,7 +114,7 @@ export class Page {
       },
       http: {
         send: (request) => ({
-          answer: this.#step(() => platform.http?.send(request).answer),
+          answer: this.#step(() => http?.send(request).answer),
           cancel: () => {},
         }),
       },
@@ -139,11 +128,10 @@ export class Page {
           );
         },
         open: (path, events) =>
-          sockets.open(path, {
-            onOpen: () => this.#whenRunning(() => events.onOpen()),
-            onFrame: (frame) => this.#whenRunning(() => events.onFrame(frame)),
-            onClose: (code) => this.#whenRunning(() => events.onClose(code)),
-          }),
+          sockets.open(
+            path,
+            wrapPort(events, (call) => this.#whenRunning(call)),
+          ),
       },
     };
   }

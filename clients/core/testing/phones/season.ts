@@ -2,8 +2,9 @@
 
 import { BLOCK_BYTES, type Bytes, DEVICE_EXTENSION_MAX_MS, toHex } from '@rockpool/protocol';
 import { decodePush } from '@rockpool/protocol/push';
-import { type ActionResult, deliveryStatus, type Entry, type PoolView } from '../../src/index.ts';
+import { deliveryStatus, type Entry, type PoolView } from '../../src/index.ts';
 import { isTextOrFile } from '../../src/pool/relations/aggregate-entry.ts';
+import { DAY_MS } from '../apart.ts';
 import { createPoint } from '../mesh/cheap-crypto.ts';
 import type { Dice } from '../mesh/dice.ts';
 import { openAllPools } from '../open-all-pools.ts';
@@ -11,7 +12,6 @@ import { seededKeyPort } from '../seeded-crypto.ts';
 import { fileOf, type TestDevice, TestWorld } from '../test-client.ts';
 import { Page, type Stop } from './page.ts';
 
-const DAY_MS = 24 * 3_600_000;
 /** Salt, sizes and the sender's key come before the plain text of a push, which cheap cryptography leaves readable. */
 const PUSH_HEADER_BYTES = 86;
 const TAG_BYTES = 16;
@@ -75,15 +75,13 @@ export class Season {
       const person = { name, device, key, page, shown: new Set<string>() };
       this.#people.push(person);
       this.#watch(person);
-      await this.#succeed(page.rockpool.createAccount());
-      const founder = this.#people[0] ?? person;
-      const { rockpool } = founder.page;
-      if (person === founder) {
-        const { poolId } = await this.#succeed(rockpool.createPool('Club'));
-        await this.#succeed(rockpool.setMailbox(poolId, true));
+      await this.#world.succeeds(page.client.rockpool.createAccount());
+      const founder = (this.#people[0] ?? person).page.client;
+      if (founder === page.client) {
+        const { poolId } = await founder.succeeds(founder.rockpool.createPool('Club'));
+        await founder.succeeds(founder.rockpool.setMailbox(poolId, true));
       }
-      const { link } = await this.#succeed(rockpool.invite(poolOf(founder).id));
-      fragment = link.slice(link.indexOf('#') + 1);
+      fragment = await founder.inviteFragment();
       await this.#open(person);
     }
     await this.#world.time.pass(VISIT_MS);
@@ -91,10 +89,9 @@ export class Season {
   }
 
   #watch({ page, shown }: Person): void {
-    page.rockpool.subscribe(() => {
+    page.client.rockpool.subscribe(() => {
       if (page.state !== 'running') return;
-      const { pools } = page.rockpool.view();
-      for (const entry of pools[0]?.entries ?? []) shown.add(nameOf(entry));
+      for (const entry of page.client.view.pools[0]?.entries ?? []) shown.add(nameOf(entry));
     });
   }
 
@@ -106,25 +103,21 @@ export class Season {
       person.page = new Page(person.device, { oneWayMs: this.#oneWayMs });
       this.#watch(person);
     }
-    const { rockpool } = person.page;
+    const { client } = person.page;
     // Expired keys need a server, and so do those that a frozen page has not seen expire.
     const isRecent = time.nowMs() - (person.onlineMs ?? 0) < 20 * DAY_MS;
     if (isOffline && isRecent) cluster.keepOut(person.page);
     else person.onlineMs = time.nowMs();
     await time.pass(1_000);
-    if (rockpool.view().stage === 'signedOut') {
-      this.#count('signed in again');
-      await this.#succeed(rockpool.signIn());
-    }
-    await time.until(`${person.name} has the pool`, () => rockpool.view().pools.length > 0);
+    if (await client.signInIfAsked()) this.#count('signed in again');
+    await time.until(`${person.name} has the pool`, () => client.view.pools.length > 0);
     const address = { endpoint: endpointOf(person), zone: 'UTC' };
     const keys = { key: person.key, auth: new Uint8Array(16) };
-    await this.#succeed(rockpool.setPushSubscription({ ...address, ...keys }));
+    await client.succeeds(client.rockpool.setPushSubscription({ ...address, ...keys }));
   }
 
-  /** Opens a sleeping pool as a passive room, so that its view has all that has come while nobody looked. */
   async #readPool({ page }: Person): Promise<void> {
-    await this.#world.time.settled(openAllPools(page.engine));
+    await this.#world.time.settled(openAllPools(page.client.engine));
   }
 
   async #round(sender: Person): Promise<void> {
@@ -159,7 +152,7 @@ export class Season {
     };
     check(sent.marked, 'although its sender saw the mark');
     await this.#resume(sender);
-    const stored = texts.filter((text) => entryOf(poolOf(sender), text));
+    const stored = texts.filter((text) => entryOf(sender.page.client.pool, text));
     const lost = sent.shown.find((text) => !stored.includes(text));
     if (lost) throw new Error(`${sender.name} has shown ${lost} as sent, and lost it`);
     for (const { page } of this.#people) page.stop(how());
@@ -194,7 +187,10 @@ export class Season {
     }
     const page = new Page(sender.device, { oneWayMs: this.#oneWayMs, onlySends: true });
     sender.page = page;
-    await time.until(`${sender.name} has sent all`, () => page.rockpool.hasUnsent() === false);
+    await time.until(
+      `${sender.name} has sent all`,
+      () => page.client.rockpool.hasUnsent() === false,
+    );
     await this.#readPool(sender);
     page.stop('killed');
     this.#count('sent in the background');
@@ -203,13 +199,13 @@ export class Season {
   /** A person follows their notification while all others are away. Mail does not wait for keys that have expired. */
   async #readAlone(reader: Person, names: readonly string[]): Promise<void> {
     const { time } = this.#world;
-    const { devices = [] } = reader.page.rockpool.view().me ?? {};
+    const { devices = [] } = reader.page.client.view.me ?? {};
     if (!devices.some(({ isThis, expiryMs }) => isThis && expiryMs > time.nowMs())) return;
     await this.#open(reader);
     await time.pass(VISIT_MS);
     await this.#readPool(reader);
     for (const name of names) {
-      const entry = entryOf(poolOf(reader), name);
+      const entry = entryOf(reader.page.client.pool, name);
       if (entry === undefined || (entry.kind === 'file' && entry.transfer.state !== 'complete'))
         throw new Error(`${reader.name} was told of ${name}, and does not get it`);
       this.#count(`read a ${entry.kind}`);
@@ -221,19 +217,19 @@ export class Season {
     const { time } = this.#world;
     await this.#open(sender);
     await this.#readPool(sender);
-    const [{ page }, pool] = [sender, poolOf(sender)];
+    const [{ page }, pool] = [sender, sender.page.client.pool];
     let wasShownAsDeleted = false;
-    const unsubscribe = page.rockpool.subscribe(() => {
-      wasShownAsDeleted ||= page.state === 'running' && !entryOf(poolOf(sender), text);
+    const unsubscribe = page.client.rockpool.subscribe(() => {
+      wasShownAsDeleted ||= page.state === 'running' && !entryOf(sender.page.client.pool, text);
     });
     page.stopAfter(this.#dice.between(0, STEPS_MAX), how);
-    void page.rockpool.retract(pool.id, entryOf(pool, text)?.id ?? '');
+    void page.client.rockpool.retract(pool.id, entryOf(pool, text)?.id ?? '');
     await time.pass(2_000);
     page.stop(how);
     unsubscribe();
     await this.#open(sender);
     await this.#readPool(sender);
-    if (wasShownAsDeleted && entryOf(poolOf(sender), text))
+    if (wasShownAsDeleted && entryOf(sender.page.client.pool, text))
       throw new Error(`${sender.name} has shown ${text} as deleted, and shows it again`);
     sender.page.stop(how);
     this.#count('deleted', Number(wasShownAsDeleted));
@@ -244,8 +240,8 @@ export class Season {
     const [dice, { time }] = [this.#dice, this.#world];
     const sent = { shown: [] as string[], marked: [] as string[] };
     const stopsAtMark = dice.chance(0.5);
-    const unsubscribe = page.rockpool.subscribe(() => {
-      const [pool] = page.rockpool.view().pools;
+    const unsubscribe = page.client.rockpool.subscribe(() => {
+      const [pool] = page.client.view.pools;
       if (pool === undefined || page.state !== 'running') return;
       sent.shown = texts.filter((text) => entryOf(pool, text));
       sent.marked = texts.filter((text) => {
@@ -256,11 +252,11 @@ export class Season {
       });
       if (stopsAtMark && sent.marked.length === texts.length) page.stop(how);
     });
-    const poolId = page.rockpool.view().pools[0]?.id ?? '';
+    const poolId = page.client.view.pools[0]?.id ?? '';
     for (const text of texts) {
       if (text === texts.at(-1) && !stopsAtMark) page.stopAfter(dice.between(0, STEPS_MAX), how);
-      if (text.endsWith(FILE)) void page.rockpool.offerFile(poolId, fileNamed(text));
-      else void page.rockpool.sendText(poolId, text);
+      if (text.endsWith(FILE)) void page.client.rockpool.offerFile(poolId, fileNamed(text));
+      else void page.client.rockpool.sendText(poolId, text);
       await time.pass(text === texts.at(-1) ? dice.pick([0, LOCKED_MS]) : LOCKED_MS);
     }
     page.setHidden(true);
@@ -281,21 +277,9 @@ export class Season {
     });
   }
 
-  async #succeed<T>(action: Promise<ActionResult<T>>): Promise<T> {
-    const result = await this.#world.time.settled(action);
-    if (!result.ok) throw new Error(`an action has failed with ${result.error.code}`);
-    return result.value;
-  }
-
   #count(what: string, times = 1): void {
     this.counts[what] = (this.counts[what] ?? 0) + times;
   }
-}
-
-function poolOf({ name, page }: Person): PoolView {
-  const [pool] = page.rockpool.view().pools;
-  if (pool === undefined) throw new Error(`${name} shows no pool`);
-  return pool;
 }
 
 function endpointOf({ name, key }: Person): string {

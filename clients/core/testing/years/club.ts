@@ -3,7 +3,7 @@
 import type { Id } from '../../src/index.ts';
 import { DAY_MS } from '../apart.ts';
 import { FakeAuthenticator } from '../fake-passkeys.ts';
-import { fileOf, type TestClient, TestWorld } from '../test-client.ts';
+import { fileOf, type Steps, type TestClient, TestWorld } from '../test-client.ts';
 import { randomBytes } from '../test-seed.ts';
 import { MeteredDevice, noCost } from './metered-device.ts';
 
@@ -68,27 +68,24 @@ export class Club {
   /** Opens the app, signs in if it asks, shows the pool, does the steps, and closes it a moment later. */
   async visit<T = undefined>(
     device: MeteredDevice,
-    steps?: (client: TestClient) => T | Promise<T>,
+    steps?: Steps<T>,
     arrival?: { readonly fragment: string; readonly name: string },
   ): Promise<T> {
     const { time, cluster } = this.world;
     device.cost = noCost();
-    const client = device.open(arrival?.fragment);
-    try {
+    const stay = async (client: TestClient) => {
       await client.until('it has started', () => client.view.stage !== 'starting');
-      const { rockpool, view } = client;
-      if (arrival) await client.succeeds(rockpool.createAccount(arrival.name, true));
-      else if (view.stage === 'signedOut') await client.succeeds(rockpool.signIn());
-      if (this.poolId !== '') rockpool.setActivePool(this.poolId);
+      if (arrival) await client.succeeds(client.rockpool.createAccount(arrival.name, true));
+      else await client.signInIfAsked();
+      if (this.poolId !== '') client.rockpool.setActivePool(this.poolId);
       await time.pass(STAY_MS);
-      if (steps === undefined) return undefined as T;
-      const result = await steps(client);
-      await time.pass(STAY_MS);
-      return result;
-    } finally {
-      await client.stop();
+      const result = await steps?.(client);
+      if (steps) await time.pass(STAY_MS);
+      return result as T;
+    };
+    return await device.whileOpen(stay, arrival?.fragment).finally(() => {
       for (const { requests } of [cluster.mailbox, cluster.mailbox.backup]) requests.length = 0;
-    }
+    });
   }
 
   /** Four weeks, in which each person writes on their phone and reads on their computer. Two people meet online. */
@@ -133,10 +130,10 @@ export class Club {
   }
 
   async #invite(count: number): Promise<void> {
-    const { link } = await this.visit(this.owner.phone, (client) =>
-      client.succeeds(client.rockpool.invite(this.poolId, count)),
+    const fragment = await this.visit(this.owner.phone, (it) =>
+      it.inviteFragment(this.poolId, count),
     );
-    for (let at = 0; at < count; at++) await this.#join(link.slice(link.indexOf('#') + 1));
+    for (let at = 0; at < count; at++) await this.#join(fragment);
   }
 
   async #join(fragment: string, steps?: (client: TestClient) => Promise<void>): Promise<void> {

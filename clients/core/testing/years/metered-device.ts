@@ -1,6 +1,7 @@
 // A device that counts what it asks of the servers and of its store.
 
 import type { Platform } from '../../src/index.ts';
+import { watchPort } from '../ports.ts';
 import { TestDevice } from '../test-client.ts';
 
 export interface Cost {
@@ -52,23 +53,8 @@ export class MeteredDevice extends TestDevice {
       }),
       sockets: {
         ...sockets,
-        open: (path, events) => {
-          const socket = sockets.open(path, {
-            ...events,
-            onFrame: (frame) => {
-              sent(frame);
-              events.onFrame(frame);
-            },
-          });
-          return {
-            bufferedBytes: 0,
-            close: (code) => socket.close(code),
-            send: (frame) => {
-              sent(frame);
-              socket.send(frame);
-            },
-          };
-        },
+        open: (path, events) =>
+          watchPort(sockets.open(path, watchPort(events, { onFrame: sent })), { send: sent }),
       },
     };
   }
