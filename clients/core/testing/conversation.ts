@@ -1,15 +1,8 @@
 // Steps that the tests of conversations share.
 
-import {
-  createRockpool,
-  type FileEntry,
-  type Id,
-  type SendOptions,
-  type StorePort,
-  type TextEntry,
-} from '../src/index.ts';
+import type { FileEntry, Id, Rockpool, SendOptions, StorePort, TextEntry } from '../src/index.ts';
 import type { MemoryStore } from './memory-store.ts';
-import { TestClient, type TestDevice, twoInAPool } from './test-client.ts';
+import { type TestClient, type TestDevice, twoInAPool } from './test-client.ts';
 
 /** An owner `a` and the members `b` and `c`, all connected. */
 export async function threeInAPool() {
@@ -42,10 +35,7 @@ export async function say(client: TestClient, text: string, options?: SendOption
 /** Runs an action that must succeed, and lets everybody get its records. */
 export async function act(
   client: TestClient,
-  action: (
-    rockpool: TestClient['rockpool'],
-    poolId: Id,
-  ) => ReturnType<TestClient['rockpool']['retract']>,
+  action: (rockpool: Rockpool, poolId: Id) => ReturnType<Rockpool['retract']>,
 ): Promise<void> {
   await client.succeeds(action(client.rockpool, client.pool.id));
   await client.world.time.pass(1_000);
@@ -66,20 +56,22 @@ export async function storedText(store: MemoryStore): Promise<string> {
 /** Opens the device again, and waits until it has read its pool. */
 export async function restart(client: TestClient, place: TestDevice): Promise<TestClient> {
   await client.stop();
-  const again = place.open();
-  await again.until('read', () => again.view.pools[0] !== undefined && !again.pool.isReading);
-  await again.world.time.pass(1_000);
-  return again;
+  return untilRead(place.open());
+}
+
+async function untilRead(client: TestClient): Promise<TestClient> {
+  await client.until('read', () => client.view.pools[0] !== undefined && !client.pool.isReading);
+  await client.world.time.pass(1_000);
+  return client;
 }
 
 /** Opens a device whose store takes virtual time for each row that it writes or reads, and waits until it has read its pool. */
-export async function openWithSlowWrites(
+export function openWithSlowWrites(
   place: TestDevice,
   rowMs: number,
   readMs = 0,
 ): Promise<TestClient> {
   const { world, store } = place;
-  const tab = {};
   const read = async <T>(rows: () => Promise<T>) => {
     if (readMs > 0) await new Promise<void>((resolve) => world.time.after(readMs, resolve));
     return rows();
@@ -92,9 +84,5 @@ export async function openWithSlowWrites(
       return store.write(rows);
     },
   };
-  const platform = { ...place.platform('', tab), store: slow };
-  const client = new TestClient(world, createRockpool(platform), tab);
-  await client.until('read', () => client.view.pools[0] !== undefined && !client.pool.isReading);
-  await world.time.pass(1_000);
-  return client;
+  return untilRead(place.open('', () => ({ store: slow })));
 }

@@ -1,6 +1,8 @@
+// Counts the records that an engine reads from its store.
+
 import type { MemoryStore } from '../src/base/memory/memory-store.ts';
 
-/** From this call on, counts how many records of first and second logs are read from the store. */
+/** The count begins with this call, and covers first and second logs. */
 export function countReads(store: MemoryStore): { readonly count: number } {
   const reads = { count: 0 };
   const [get, list] = [store.get.bind(store), store.list.bind(store)];

@@ -1,3 +1,5 @@
+// Ends a membership in the form of earlier releases.
+
 import { encodeCbor, type LogEnd, type Ref } from '@rockpool/protocol';
 import { newestState } from '../src/identity/chains/stored-chain.ts';
 import {
@@ -7,7 +9,7 @@ import {
 } from '../src/identity/submit-chain-entry.ts';
 import type { TestClient } from './test-client.ts';
 
-/** Ends a membership by version 1 of `pool.end`, as releases up to 0.5.0 did. The fake cluster accepts it at any time. */
+/** Releases up to 0.5.0 wrote version 1 of `pool.end`. The fake cluster accepts it at any time. */
 export function endInVersion1(by: TestClient, user: Ref, logs: readonly LogEnd[]) {
   const { engine, openPool, world } = by;
   const submitted = submitPoolChainEntry(engine, openPool.ref, async (chain) => {

@@ -8,11 +8,13 @@ const LOW_MARK_BYTES = 256 * 1024;
 /** Bytes per event-loop turn and channel. */
 const BYTES_PER_TURN = 256 * 1024;
 
+export type Tamper = (label: string, frame: Uint8Array, sender: object) => Uint8Array | undefined;
+
 interface Network {
   readonly time: VirtualTime;
   readonly links: FakeLinks | undefined;
   bytesCarried: number;
-  tamper(label: string, frame: Uint8Array, sender: object): Uint8Array | undefined;
+  readonly tamper: Tamper;
 }
 
 export class FakeChannel implements Channel {

@@ -36,6 +36,9 @@ import { FakePairing } from './fake-pairing.ts';
 import { FakeRecoveryWindow, type OfferFrame } from './fake-recovery-window.ts';
 import type { VirtualTime } from './virtual-time.ts';
 
+export type ChainName = 'user' | 'pool';
+type Appended = Result<{ head: readonly [number, Bytes]; time: number }>;
+
 export interface StoredChain<State> {
   readonly ref: Ref;
   readonly links: StoredChainEntry[];
@@ -135,6 +138,18 @@ export class FakeCluster {
     return this.nodes.some(({ up }) => up);
   }
 
+  chainsOf(name: ChainName): ReadonlyMap<string, StoredChain<UserState | PoolState>> {
+    return name === 'user' ? this.users : this.pools;
+  }
+
+  userState(user: Ref): UserState | undefined {
+    return this.users.get(toHex(user[1]))?.states.at(-1);
+  }
+
+  poolState(pool: Ref): PoolState | undefined {
+    return this.pools.get(toHex(pool[1]))?.states.at(-1);
+  }
+
   nodeStates(): readonly NodeState[] {
     return this.nodes.map(({ id, name, up }) => ({ id, name, up: up ? 1 : 0 }));
   }
@@ -178,16 +193,18 @@ export class FakeCluster {
   }
 
   endGrace(): void {
-    for (const envelope of this.recovery?.chainEntriesToAppend('user') ?? [])
-      this.#assertOk(this.appendUser(envelope));
-    for (const envelope of this.recovery?.chainEntriesToAppend('pool') ?? [])
-      this.#assertOk(this.appendPool(envelope));
+    for (const name of ['user', 'pool'] as const) {
+      for (const envelope of this.recovery?.chainEntriesToAppend(name) ?? []) {
+        const done = this.append(name, envelope);
+        if (!done.ok) throw new Error(`${done.code}: ${done.detail}`);
+      }
+    }
     this.recovery = undefined;
   }
 
   /** [GW-28] The refusal of an offer outside a grace period. */
   lateOffer({ chain: name, ref, links: chainEntries }: OfferFrame): ErrorCode | undefined {
-    const stored = (name === 'user' ? this.users : this.pools).get(toHex(ref[1]))?.links ?? [];
+    const stored = this.chainsOf(name).get(toHex(ref[1]))?.links ?? [];
     const lost = chainEntries.filter(
       (chainEntry) => !stored.some((it) => equalBytes(it.envelope, chainEntry.envelope)),
     );
@@ -195,14 +212,9 @@ export class FakeCluster {
     for (const { envelope } of lost) {
       const peeked = name === 'user' ? peekUserStatement(envelope) : peekPoolStatement(envelope);
       if (!peeked.ok || revokedBy(peeked.value.statement).length === 0) return 'CHAIN_UNKNOWN';
-      const done = name === 'user' ? this.appendUser(envelope) : this.appendPool(envelope);
-      if (!done.ok) return 'CHAIN_UNKNOWN';
+      if (!this.append(name, envelope).ok) return 'CHAIN_UNKNOWN';
     }
     return undefined;
-  }
-
-  #assertOk(done: Result<unknown>): void {
-    if (!done.ok) throw new Error(`${done.code}: ${done.detail}`);
   }
 
   /** The client's machine lost power; its node detects that the socket is dead. */
@@ -224,7 +236,11 @@ export class FakeCluster {
     return this.#keptOut.has(owner);
   }
 
-  appendUser(envelope: Bytes): Result<{ head: readonly [number, Bytes]; time: number }> {
+  append(name: ChainName, envelope: Bytes): Appended {
+    return name === 'user' ? this.appendUser(envelope) : this.appendPool(envelope);
+  }
+
+  appendUser(envelope: Bytes): Appended {
     const peeked = peekUserStatement(envelope);
     if (!peeked.ok) return peeked;
     const id = toHex(peeked.value.user[1]);
@@ -240,7 +256,7 @@ export class FakeCluster {
     return this.#append('user', chain, checked.value, { envelope, time });
   }
 
-  appendPool(envelope: Bytes): Result<{ head: readonly [number, Bytes]; time: number }> {
+  appendPool(envelope: Bytes): Appended {
     const peeked = peekPoolStatement(envelope);
     if (!peeked.ok) return peeked;
     const { pool, author } = peeked.value;
@@ -276,17 +292,14 @@ export class FakeCluster {
   /** [BOX-1] It has no bytes unless the user is a member. */
   ticketFor(pool: Ref, user: Ref, device: Bytes): Bytes {
     if (!this.isMember(pool, user)) return new Uint8Array(0);
-    const state = this.pools.get(toHex(pool[1]))?.states.at(-1);
+    const state = this.poolState(pool);
     const owner = state === undefined || findMember(state, user)?.role === 'owner' ? 1 : 0;
     return this.mailbox.ticket({ pool: pool[1], user: user[1], device, owner });
   }
 
   isOrWasMember(pool: Ref, user: Ref): boolean {
-    const state = this.pools.get(toHex(pool[1]))?.states.at(-1);
-    return (
-      state !== undefined &&
-      (findMember(state, user) ?? findFormerMember(state, user)) !== undefined
-    );
+    const state = this.poolState(pool);
+    return Boolean(state && (findMember(state, user) ?? findFormerMember(state, user)));
   }
 
   /** The devices that are online in a pool. */
@@ -329,12 +342,12 @@ export class FakeCluster {
   }
 
   #append<S>(
-    name: 'user' | 'pool',
+    name: ChainName,
     chain: StoredChain<S>,
     checked: { state: S; seq: number; hash: Bytes },
     chainEntry: StoredChainEntry,
     evidence: readonly StoredChainEntry[] = [],
-  ): Result<{ head: readonly [number, Bytes]; time: number }> {
+  ): Appended {
     chain.links.push(chainEntry);
     chain.states.push(checked.state);
     const head = [checked.seq, checked.hash] as const;
@@ -342,7 +355,7 @@ export class FakeCluster {
     const full = {
       ...changed,
       link: chainEntry,
-      ...(evidence.length > 0 ? { evidence: [...evidence] } : {}),
+      ...(evidence.length > 0 && { evidence: [...evidence] }),
     };
     if (name === 'user') this.#endShutOut(chainEntry.time);
     for (const socket of this.sockets) {
@@ -364,7 +377,7 @@ export class FakeCluster {
   #endShutOut(nowMs: number): void {
     for (const socket of [...this.sockets]) {
       const { user, device } = socket;
-      const state = user && this.users.get(toHex(user[1]))?.states.at(-1);
+      const state = user && this.userState(user);
       const entry = state && device && findDevice(state, device);
       if (entry !== undefined && !isDeviceActive(entry, nowMs))
         socket.break(ERRORS.AUTH_DEVICE_UNKNOWN.close);

@@ -30,6 +30,7 @@ import type { Socket, SocketEvents } from '../src/base/ports.ts';
 import type { OnlineDevice } from '../src/net/mesh/online-devices.ts';
 import { passAnonymousSession } from './fake-anonymous-sessions.ts';
 import {
+  type ChainName,
   type ClusterSocket,
   FAKE_ORIGIN,
   FAKE_RP_ID,
@@ -38,12 +39,12 @@ import {
 } from './fake-cluster.ts';
 
 type Without<T> = T extends { readonly re: number } ? Omit<T, 're'> : never;
+type Frame<Type> = Extract<ClientFrame, { type: Type }>;
 type Answer = Without<ServerFrame>;
 const refusal = (code: string, more: { retryAfterMs?: number } = {}): Answer => {
   return { type: 'error', code, ...more };
 };
 
-/** The node's end of one client's socket. */
 export class FakeNodeSocket implements Socket, ClusterSocket {
   readonly bufferedBytes = 0;
   readonly node: FakeNode;
@@ -93,21 +94,21 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
     });
   }
 
-  /** The node has stopped, or ends the connection with this code. */
   break(code = 1006): void {
-    if (!this.#open) return;
-    this.#open = false;
-    this.#cluster.sockets.delete(this);
-    this.#cluster.pairing.leave(this);
-    this.#cluster.time.defer(() => this.#events.onClose(code));
+    if (this.#end()) this.#cluster.time.defer(() => this.#events.onClose(code));
   }
 
   close(): void {
-    if (!this.#open) return;
+    if (this.#end()) this.#cluster.sendPresence();
+  }
+
+  /** Returns whether the socket was open. */
+  #end(): boolean {
+    if (!this.#open) return false;
     this.#open = false;
     this.#cluster.sockets.delete(this);
     this.#cluster.pairing.leave(this);
-    this.#cluster.sendPresence();
+    return true;
   }
 
   send(frame: Bytes): void {
@@ -136,7 +137,6 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
     });
   }
 
-  /** Sends raw bytes, to imitate a server that breaks the protocol. */
   pushBytes(bytes: Bytes): void {
     this.#cluster.time.defer(() => {
       if (this.#open) this.#events.onFrame(bytes);
@@ -200,12 +200,8 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
         const by = this.user ?? this.#enrolled;
         if (by === undefined) return refusal('AUTH_REQUIRED');
         if (this.node.name === this.#cluster.cutOff) return refusal('CLUSTER_UNAVAILABLE');
-        const { envelope } = frame;
         if (this.#cluster.recovery !== undefined) return refusal('CHAIN_GRACE');
-        const done =
-          frame.chain === 'user'
-            ? this.#cluster.appendUser(envelope)
-            : this.#cluster.appendPool(envelope);
+        const done = this.#cluster.append(frame.chain, frame.envelope);
         return done.ok ? { type: 'ok', ...done.value } : refusal(done.code);
       }
       case 'offer': {
@@ -231,12 +227,11 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
       case 'visitAnswer':
         return passAnonymousSession(this.#cluster.sockets, this, frame);
       case 'endAppPass':
+      case 'unconnected':
         return { type: 'ok' };
       case 'admin':
       case 'anchorOffer':
         return refusal('AUTH_NOT_ADMIN');
-      case 'unconnected':
-        return { type: 'ok' };
       case 'anchor':
         return { type: 'anchor' };
       case 'anchorInvite':
@@ -286,19 +281,13 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
   }
 
   /** [CMD-10] Each page is made like the answer to a `fetch`, so that a test's refusals and lies apply to both requests. */
-  #compare({ chains, re }: Extract<ClientFrame, { type: 'chains' }>): Answer {
+  #compare({ chains, re }: Frame<'chains'>): Answer {
     const differing: [number, readonly StoredChainEntry[], 0 | 1][] = [];
     const deleted: number[] = [];
     let [count, bytes] = [0, 0];
     for (const [chain, ref, [head]] of chains) {
-      const answer = this.#handle({
-        type: 'fetch',
-        re,
-        chain,
-        ref,
-        from: head?.[0] ?? 0,
-        fresh: 0,
-      });
+      const from = head?.[0] ?? 0;
+      const answer = this.#handle({ type: 'fetch', re, chain, ref, from, fresh: 0 });
       const page = this.#cluster.tamper({ ...answer, re } as ServerFrame, this);
       const { links, more } = page?.type === 'chain' ? page : { links: [], more: 0 as const };
       const peek = chain === 'user' ? peekUserStatement : peekPoolStatement;
@@ -342,22 +331,25 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
     return { type: 'meeting', address: '192.0.2.7', nearby: 0 };
   }
 
-  #auth(frame: Extract<ClientFrame, { type: 'auth' }>): Answer {
+  #auth(frame: Frame<'auth'>): Answer {
     if (this.device !== undefined) return refusal('AUTH_PROOF');
-    const state = this.#cluster.users.get(toHex(frame.user[1]))?.states.at(-1);
+    const state = this.#cluster.userState(frame.user);
     const entry = state && findDevice(state, frame.device);
     const nowMs = this.#cluster.time.nowMs();
     if (entry === undefined || !isDeviceActive(entry, nowMs)) return refusal('AUTH_DEVICE_UNKNOWN');
-    const { realm } = this.#cluster;
-    const { nonce, node } = this;
     const { device, expiry } = frame;
-    const proof = { realm, node: node.id, origin: FAKE_ORIGIN, nonce, device, expiry };
-    const message = socketProofBytes(proof);
+    const message = socketProofBytes({ ...this.#challenge, device, expiry });
     if (!this.#proves(entry.keys.sign, message, frame)) return refusal('AUTH_PROOF');
     if (this.#cluster.suspended.has(toHex(frame.user[1]))) return refusal('AUTH_SUSPENDED');
     this.user = frame.user;
     this.device = device;
     return { type: 'ok' };
+  }
+
+  /** The fields that bind a proof to this socket. */
+  get #challenge() {
+    const { realm } = this.#cluster;
+    return { realm, node: this.node.id, origin: FAKE_ORIGIN, nonce: this.nonce };
   }
 
   #proves(point: Bytes, message: Bytes, { expiry, sig }: { expiry: number; sig: Bytes }): boolean {
@@ -366,7 +358,7 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
     return this.#cluster.crypto.verifyChecks([{ kind: 'p256', point, message, signature: sig }]);
   }
 
-  #enrol(frame: Extract<ClientFrame, { type: 'enrol' }>): Answer {
+  #enrol(frame: Frame<'enrol'>): Answer {
     const chain = this.#cluster.userByHandle(frame.handle);
     const credential = chain?.states
       .at(-1)
@@ -379,7 +371,7 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
     return this.#page('user', chain.ref, 0);
   }
 
-  #register(frame: Extract<ClientFrame, { type: 'register' }>): Answer {
+  #register(frame: Frame<'register'>): Answer {
     const { token, admission, genesis } = frame;
     const opened = peekUserStatement(genesis);
     if (!opened.ok) return refusal(opened.code);
@@ -390,7 +382,7 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
         return refusal('AUTH_ADMISSION');
       }
     } else if (admission !== undefined) {
-      const pool = this.#cluster.pools.get(toHex(admission.pool[1]))?.states.at(-1);
+      const pool = this.#cluster.poolState(admission.pool);
       const known = pool?.invites.some(
         ({ key, usesLeft }) => usesLeft > 0 && equalBytes(key, admission.key),
       );
@@ -399,7 +391,7 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
       return refusal('AUTH_ADMISSION');
     const made = this.#cluster.appendUser(genesis);
     if (!made.ok) return refusal(made.code);
-    const state = this.#cluster.users.get(toHex(opened.value.user[1]))?.states.at(-1);
+    const state = this.#cluster.userState(opened.value.user);
     if (admission !== undefined && state !== undefined) {
       const message = admitInput(this.#cluster.realm, state.handle);
       const { key: point, sig: signature } = admission;
@@ -410,20 +402,11 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
     return { type: 'ok', ...made.value };
   }
 
-  #prove(frame: Extract<ClientFrame, { type: 'prove' }>): Answer {
-    const { realm } = this.#cluster;
+  #prove(frame: Frame<'prove'>): Answer {
     const { key, expiry, pool } = frame;
-    const proof = {
-      realm,
-      node: this.node.id,
-      origin: FAKE_ORIGIN,
-      nonce: this.nonce,
-      invite: key,
-      expiry,
-    };
-    const message = inviteProofBytes(proof);
+    const message = inviteProofBytes({ ...this.#challenge, invite: key, expiry });
     if (!this.#proves(key, message, frame)) return refusal('AUTH_PROOF');
-    const invites = this.#cluster.pools.get(toHex(pool[1]))?.states.at(-1)?.invites ?? [];
+    const invites = this.#cluster.poolState(pool)?.invites ?? [];
     const invite = invites.find((entry) => equalBytes(entry.key, key));
     if (invite === undefined) return refusal('CHAIN_UNKNOWN');
     if (invite.usesLeft === 0) return refusal('CHAIN_USED');
@@ -431,10 +414,9 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
     return this.#page('pool', pool, 0);
   }
 
-  #recover(frame: Extract<ClientFrame, { type: 'recover' }>): Answer {
+  #recover(frame: Frame<'recover'>): Answer {
     const { key, expiry } = frame;
-    const proof = { realm: this.#cluster.realm, node: this.node.id, origin: FAKE_ORIGIN };
-    const message = paperProofBytes({ ...proof, nonce: this.nonce, paper: key, expiry });
+    const message = paperProofBytes({ ...this.#challenge, paper: key, expiry });
     if (!this.#proves(key, message, frame)) return refusal('AUTH_PROOF');
     const chain = this.#cluster.userByPaperKey(paperKeyHash(key));
     if (chain === undefined) return refusal('AUTH_PAPER_KEY');
@@ -442,7 +424,7 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
     return this.#page('user', chain.ref, 0);
   }
 
-  #signal(frame: Extract<ClientFrame, { type: 'signal' }>): Answer {
+  #signal(frame: Frame<'signal'>): Answer {
     const { user, device } = this;
     if (user === undefined || device === undefined) return refusal('AUTH_REQUIRED');
     const isWatching = this.watched.some((pool) => equalRefs(pool, frame.pool));
@@ -458,7 +440,7 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
     return refusal('SIGNAL_OFFLINE');
   }
 
-  #mayRead(chain: 'user' | 'pool', ref: Ref): boolean {
+  #mayRead(chain: ChainName, ref: Ref): boolean {
     const { user } = this;
     if (chain === 'pool') {
       const proved = this.#proved.some((pool) => equalRefs(pool, ref));
@@ -468,28 +450,18 @@ export class FakeNodeSocket implements Socket, ClusterSocket {
     return own || (user !== undefined && this.#cluster.sharePool(user, ref));
   }
 
-  #page(chain: 'user' | 'pool', ref: Ref, from: number): Answer {
-    const chains = chain === 'user' ? this.#cluster.users : this.#cluster.pools;
-    const stored = chains.get(toHex(ref[1]));
+  #page(chain: ChainName, ref: Ref, from: number): Answer {
+    const stored = this.#cluster.chainsOf(chain).get(toHex(ref[1]));
     if (stored === undefined) return refusal('CHAIN_UNKNOWN');
     // A client reads only so many pages of one chain.
     const length = Math.max(this.#cluster.chainEntriesPerPage, stored.links.length >> 5);
-    const chainEntries = stored.links.slice(from, from + length);
-    const more = from + chainEntries.length < stored.links.length ? 1 : 0;
+    const links = stored.links.slice(from, from + length);
+    const more = from + links.length < stored.links.length ? 1 : 0;
     const state = stored.states.at(-1);
     const isBehind = from >= stored.links.length && state !== undefined;
     const newest = isBehind ? { head: [state.seq, state.head] as const } : {};
     const isDeleted = chain === 'user' && this.#cluster.deleted.has(toHex(ref[1]));
     const deleted = isDeleted && ({ deleted: 1 } as const);
-    return {
-      type: 'chain',
-      chain,
-      ref: stored.ref,
-      from,
-      links: chainEntries,
-      more,
-      ...newest,
-      ...deleted,
-    };
+    return { type: 'chain', chain, ref: stored.ref, from, links, more, ...newest, ...deleted };
   }
 }

@@ -11,7 +11,7 @@ import type {
   PeerConnectionEvents,
   PeerConnectionPort,
 } from '../src/base/ports.ts';
-import { FakeChannel } from './fake-channel.ts';
+import { FakeChannel, type Tamper } from './fake-channel.ts';
 import { type FakeCrypto, fakeCrypto } from './fake-crypto.ts';
 import type { FakeLinks } from './fake-links.ts';
 import type { VirtualTime } from './virtual-time.ts';
@@ -21,10 +21,7 @@ export class FakePeerNetwork {
   readonly crypto: FakeCrypto;
   readonly connections = new Map<string, FakeConnection>();
   /** Lets a test change frames in transit, or drop them (undefined). */
-  tamper: (label: string, frame: Uint8Array, sender: object) => Uint8Array | undefined = (
-    _,
-    frame,
-  ) => frame;
+  tamper: Tamper = (_, frame) => frame;
   /** The certificate that a device actually receives; another one in a machine-in-the-middle test. */
   liveFingerprint: (fingerprint: Uint8Array) => Uint8Array = (fingerprint) => fingerprint;
   bytesCarried = 0;
@@ -164,11 +161,7 @@ export class FakeConnection implements PeerConnection {
   createChannel(label: string, events: ChannelEvents): Channel {
     const channel = new FakeChannel(this.#network, this, label, events);
     this.#channels.push(channel);
-    if (this.#channels.length === 1) {
-      this.#network.time.defer(() => {
-        if (this.state !== 'closed') this.#events.onNegotiationNeeded();
-      });
-    }
+    if (this.#channels.length === 1) this.#negotiateSoon();
     return channel;
   }
 
@@ -190,6 +183,10 @@ export class FakeConnection implements PeerConnection {
     if (this.state === 'closed') return;
     this.#generation++;
     this.#candidates = 0;
+    this.#negotiateSoon();
+  }
+
+  #negotiateSoon(): void {
     this.#network.time.defer(() => {
       if (this.state !== 'closed') this.#events.onNegotiationNeeded();
     });
@@ -214,7 +211,7 @@ export class FakeConnection implements PeerConnection {
   close(): void {
     // Over a broken path, the other side does not hear of the end.
     const peer = this.state === 'disconnected' ? undefined : this.#peer;
-    this.#end('closed');
+    this.#end();
     peer?.onPeerClosed();
   }
 
@@ -234,7 +231,7 @@ export class FakeConnection implements PeerConnection {
   losePower(): void {
     this.#peer = undefined;
     for (const channel of this.#channels) channel.losePower();
-    this.#end('closed');
+    this.#end();
   }
 
   /** The other side closed the connection, so its channels report a close. */
@@ -251,8 +248,8 @@ export class FakeConnection implements PeerConnection {
     this.#network.time.defer(() => this.#events.onState(state));
   }
 
-  #end(state: 'closed'): void {
-    this.state = state;
+  #end(): void {
+    this.state = 'closed';
     this.signalingState = 'closed';
     this.#network.connections.delete(this.id);
     for (const channel of this.#channels) channel.closeThisEnd();

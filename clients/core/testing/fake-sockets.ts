@@ -1,8 +1,9 @@
+// Implements the socket port with the nodes of a fake cluster.
+
 import type { SocketPort } from '../src/base/ports.ts';
 import { FAKE_ORIGIN, type FakeCluster } from './fake-cluster.ts';
 import { FakeNodeSocket } from './fake-node-socket.ts';
 
-/** Sockets to the nodes of a fake cluster; they belong to `owner`. */
 export function fakeSockets(cluster: FakeCluster, owner: object): SocketPort {
   return {
     origin: FAKE_ORIGIN,

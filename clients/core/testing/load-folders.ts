@@ -1,6 +1,7 @@
+// Loads folders of `src` in advance, because virtual time would run on while the product waits for a file of its code.
+
 import { readdirSync } from 'node:fs';
 
-/** Loads these folders of `src`. Virtual time would run on while the product waits for a file of its code. */
 export async function loadFolders(...names: readonly string[]): Promise<void> {
   for (const name of names) {
     const folder = new URL(`../src/${name}/`, import.meta.url);

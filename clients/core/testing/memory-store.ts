@@ -30,9 +30,6 @@ export interface MemoryOriginal {
 export class MemoryBlobs extends Blobs {
   /** Free bytes that the platform reports; undefined if it reports none. */
   spaceBytes: number | undefined;
-  /** Names in the order in which they were flushed. */
-  readonly flushed: string[] = [];
-
   readonly #originals = new Map<string, MemoryOriginal>();
 
   /** The copy has the content of linked originals as files of its own. */
@@ -69,9 +66,5 @@ export class MemoryBlobs extends Blobs {
 
   override async freeBytes(): Promise<number | undefined> {
     return this.spaceBytes;
-  }
-
-  override async flush(name: string): Promise<void> {
-    this.flushed.push(name);
   }
 }

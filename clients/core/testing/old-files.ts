@@ -1,16 +1,7 @@
 // A pool with many old files, which are written straight into the owner's store and the backup. Sending them would take hours.
 
-import { createHash } from 'node:crypto';
-import {
-  type Bytes,
-  encodeCbor,
-  encodeRecordHeader,
-  joinRecord,
-  recordContent,
-  recordHash,
-  SALT_BYTES,
-  toHex,
-} from '@rockpool/protocol';
+import { hash } from 'node:crypto';
+import { type Bytes, encodeCbor, toHex } from '@rockpool/protocol';
 import { logKeys, rowKeys } from '../src/base/store/row-keys.ts';
 import { encodeFileUse, newFileUse } from '../src/blocks/files/file-use.ts';
 import { FILES_READ_AT_START_MAX } from '../src/blocks/limits.ts';
@@ -22,7 +13,7 @@ import { recordPlace } from '../src/records/logs/entry-id.ts';
 import { DAY_MS, joinApart, visit } from './apart.ts';
 import { offer } from './files.ts';
 import { fileOf, type TestClient, type TestDevice } from './test-client.ts';
-import { EMPTY_SIGNATURE, recordIn } from './written-history.ts';
+import { recordIn, writtenHistory } from './written-history.ts';
 
 const OLD_FILE_BYTES = 200_000;
 const TRANSFERS_MAX = 1_000;
@@ -44,8 +35,8 @@ export async function poolWithOldFiles(owner: TestDevice, count: number, seed = 
     return it.inviteFragment();
   };
   const { place: member } = await joinApart(world, await visit(owner, create, world.adminFragment));
-  const hashOf = (at: number) => createHash('sha256').update(`${seed}/${at}`).digest();
-  const first = new Uint8Array(hashOf(0));
+  const rootAt = (at: number) => new Uint8Array(hash('sha256', `${seed}/${at}`, 'buffer'));
+  const first = rootAt(0);
   const { firstId, pool, cipher } = await visit(owner, async (it) => {
     const firstId = await offer(it, fileOf('first.jpg', first, 'image/jpeg'));
     await world.time.pass(3_000);
@@ -56,47 +47,30 @@ export async function poolWithOldFiles(owner: TestDevice, count: number, seed = 
   });
 
   const [keys, [logKey]] = [logKeys(pool, 'first'), recordPlace(firstId)];
-  const [, newest] = (await owner.store.list(`${keys.records}${logKey}/`)).at(-1) ?? [];
+  const newest = (await owner.store.list(`${keys.records}${logKey}/`)).at(-1);
   const { disk } = mailbox.backup;
   const item = disk.items.find(({ kind }) => kind === 'file');
   if (newest === undefined || item === undefined) throw new Error('the first file was not saved');
-  let { header, headerBytes } = recordIn(newest);
-  const [salt, use] = [
-    new Uint8Array(SALT_BYTES),
-    encodeFileUse({ ...newFileUse(), isDeclined: true }),
-  ];
-  const rows: [string, Bytes][] = [];
+  const size = OLD_FILE_BYTES;
+  const records = writtenHistory(newest, count + NEWER_TEXTS - 1, (at) => {
+    if (at >= count) return ['text', { text: `Text ${at}` }];
+    const name = `photo-${at}.jpg`;
+    return ['file', { hash: 'sha256', root: rootAt(at), size, type: 'image/jpeg', name }];
+  });
+  const rows = [...records];
+  const { seq } = recordIn(newest[1]).header;
+  const use = encodeFileUse({ ...newFileUse(), isDeclined: true });
   const names: Promise<Bytes>[] = [];
-  for (let at = 1; at < count + NEWER_TEXTS; at++) {
-    const [root, size] = [new Uint8Array(hashOf(at)), OLD_FILE_BYTES];
-    const kind = at < count ? 'file' : 'text';
-    const file = { hash: 'sha256', root, size, type: 'image/jpeg', name: `photo-${at}.jpg` };
-    const body = encodeCbor({ v: 1, ...(kind === 'file' ? file : { text: `Text ${at}` }) });
-    const [seq, previous] = [header.seq + 1, recordHash(headerBytes)];
-    header = {
-      ...header,
-      seq,
-      previous,
-      ms: header.ms + 1,
-      kind,
-      content: recordContent(salt, body),
-    };
-    headerBytes = encodeRecordHeader(header);
-    const record = joinRecord(headerBytes, EMPTY_SIGNATURE);
-    rows.push([keys.record(logKey, seq), encodeCbor({ record, salt, body })]);
-    if (kind === 'text') continue;
-    const id = `${toHex(root)}/${size}`;
+  for (let at = 1; at < count; at++) {
+    const id = `${toHex(rootAt(at))}/${size}`;
     const stored = { v: 1, size, blob: id.slice(0, 32), bits: new Uint8Array(1), parts: 0 };
     const row = encodeCbor({ ...stored, users: [], pools: [], wanted: 0, throughServer: 0 });
     rows.push([rowKeys.file(id), row], [rowKeys.fileUse(id), use]);
-    names.push(cipher.nameOf(['file', ...logIdOf(logKey), seq]));
+    names.push(cipher.nameOf(['file', ...logIdOf(logKey), seq + at]));
   }
   await owner.store.write(rows);
-  const items = (await Promise.all(names)).map((name) => ({
-    ...item,
-    name,
-    data: Uint8Array.of(0),
-  }));
+  const data = Uint8Array.of(0);
+  const items = (await Promise.all(names)).map((name) => ({ ...item, name, data }));
   await world.time.pass(31 * DAY_MS);
   mailbox.backup.restore({ ...disk, items: [...disk.items, ...items] });
   // The first visit builds the index, and uploads the records. The others find that nothing is left to do.

@@ -1,4 +1,5 @@
-/** Numbers from 0 up to 1 that a seed decides (mulberry32), so that a failure can be run again. */
+// Draws numbers from 0 up to 1 that a seed decides (mulberry32), so that a failure can be run again.
+
 export function seeded(seed: number): () => number {
   let state = seed;
   return () => {

@@ -1,21 +1,15 @@
-// Writes a year of conversation directly as rows of the store, with their index. The signatures are empty, which works
-// because a device does not verify stored records again.
+// Writes a year of conversation directly as rows of the store, with their index.
 
 import {
   type AnyHeader,
   type Bytes,
   encodeCbor,
-  encodeRecordHeader,
-  joinRecord,
   NO_RECORD,
   type RecordHeader,
-  recordContent,
-  recordHash,
-  SALT_BYTES,
-  signInput,
 } from '@rockpool/protocol';
 import { MemoryStore } from '../src/base/memory/memory-store.ts';
 import { logKeys } from '../src/base/store/row-keys.ts';
+import type { Row } from '../src/base/store/row-writer.ts';
 import { RECORDS_PER_SUMMARY } from '../src/records/limits.ts';
 import { logKeyOf, type StoredRecord } from '../src/records/logs/device-log.ts';
 import { LogSummaries } from '../src/records/logs/log-summaries.ts';
@@ -23,7 +17,7 @@ import { RecordIndex } from '../src/records/logs/record-index.ts';
 import { INCARNATION_BYTES } from '../src/records/logs/stored-records.ts';
 import { seeded } from './seeded.ts';
 import { randomBytes } from './test-seed.ts';
-import { EMPTY_SIGNATURE, recordIn } from './written-history.ts';
+import { recordIn, type Sign, writtenRecord } from './written-history.ts';
 
 const YEAR_MS = 365 * 24 * 3_600_000;
 /** The shares of messages that are answers, are edited, and get a reaction. */
@@ -34,18 +28,13 @@ const WORDS = (
   'rope wind north sail meet bring lunch late early weather **tomorrow** photos anchor thanks maybe `14:30`'
 ).split(' ');
 
-type Row = readonly [string, Bytes | undefined];
-
 /**
  * `models` has the row of one record for each author. The messages come before those, in new logs. Each ends with its
  * number, as in `#17.`
  */
 export function* writtenConversation(models: readonly Bytes[], messages: number): Iterable<Row> {
-  yield* writtenPeriod(
-    models.map((row) => recordIn(row).header),
-    messages,
-    YEAR_MS,
-  );
+  const headers = models.map((row) => recordIn(row).header);
+  yield* writtenPeriod(headers, messages, YEAR_MS);
 }
 
 /** The same for the time of `spanMs` before these headers. */
@@ -53,7 +42,7 @@ export function* writtenPeriod(
   headers: readonly RecordHeader[],
   messages: number,
   spanMs: number,
-  sign: Sign = () => EMPTY_SIGNATURE,
+  sign?: Sign,
   seed = 1,
 ): Iterable<Row> {
   const random = seeded(seed);
@@ -80,10 +69,8 @@ export function* writtenPeriod(
   for (const { first, second } of authors) yield* [...first.lengthRows(), ...second.lengthRows()];
 }
 
-type Sign = (device: Bytes, message: Bytes) => Bytes;
-
 export class WrittenLog {
-  readonly #sign: Sign;
+  readonly #sign: Sign | undefined;
   readonly #keys;
   readonly #index: RecordIndex;
   readonly #summaries: LogSummaries;
@@ -91,7 +78,7 @@ export class WrittenLog {
   readonly #logKey: string;
   #next: AnyHeader;
 
-  constructor(model: RecordHeader, log: 'first' | 'second', sign: Sign) {
+  constructor(model: RecordHeader, log: 'first' | 'second', sign?: Sign) {
     this.#sign = sign;
     const incarnation = new Uint8Array(randomBytes(INCARNATION_BYTES));
     const start = { ...model, incarnation, seq: 0, previous: NO_RECORD };
@@ -104,15 +91,8 @@ export class WrittenLog {
 
   /** Returns the id of the record. */
   *add(kind: string, ms: number, fields: object): Generator<Row, Bytes> {
-    const [salt, body] = [new Uint8Array(SALT_BYTES), encodeCbor({ v: 1, ...fields })];
-    const header = { ...this.#next, kind, ms, content: recordContent(salt, body) } as AnyHeader;
-    const headerBytes = encodeRecordHeader(header);
-    const wire = {
-      record: joinRecord(headerBytes, this.#sign(header.device, signInput('record', headerBytes))),
-      salt,
-      body,
-    };
-    const [id, logKey] = [recordHash(headerBytes), this.#logKey];
+    const { id, header, wire } = writtenRecord({ ...this.#next, kind, ms }, fields, this.#sign);
+    const logKey = this.#logKey;
     this.#next = { ...header, seq: header.seq + 1, previous: id };
     yield [this.#keys.record(logKey, header.seq), encodeCbor(wire)];
     const record = { id, header, wire, logKey };

@@ -70,13 +70,9 @@ async function loadedChains(world: TestWorld): Promise<Chains> {
 
 function* chainRows({ cluster }: TestWorld): Iterable<Row> {
   for (const name of ['user', 'pool'] as const) {
-    for (const { ref, links: chainEntries } of (name === 'user'
-      ? cluster.users
-      : cluster.pools
-    ).values()) {
-      for (const [seq, chainEntry] of chainEntries.entries()) {
+    for (const { ref, links } of cluster.chainsOf(name).values()) {
+      for (const [seq, chainEntry] of links.entries())
         yield [rowKeys.chainEntry(name, ref[1], seq), encodeCbor({ ref, ...chainEntry })];
-      }
     }
   }
 }

@@ -4,14 +4,8 @@ import {
   type Bytes,
   encodeCbor,
   encodeInviteLink,
-  encodeRecordHeader,
-  joinRecord,
   NO_RECORD,
-  recordContent,
-  recordHash,
-  recordSignInput,
   replayUser,
-  SALT_BYTES,
   toHex,
 } from '@rockpool/protocol';
 import { createTestPool, type TestPerson } from '@rockpool/protocol/testing';
@@ -19,6 +13,7 @@ import { logKeys } from '../src/base/store/row-keys.ts';
 import { logKeyOf } from '../src/records/logs/device-log.ts';
 import { INCARNATION_BYTES } from '../src/records/logs/stored-records.ts';
 import type { TestWorld } from './test-client.ts';
+import { writtenRecord } from './written-history.ts';
 
 /** `invites` are the fragments of two links, with each of which `uses` engines can join. */
 export function writtenPool({ cluster, time }: TestWorld, people: readonly TestPerson[], uses = 1) {
@@ -34,14 +29,11 @@ export function writtenPool({ cluster, time }: TestWorld, people: readonly TestP
     return encodeInviteLink({ v: 1, realm: cluster.realm, pool: chain.ref, priv, pub: key.point });
   };
   const invites = [invite(), invite()] as const;
-  for (const { ref, links: chainEntries } of people) {
-    const replayed = replayUser(chainEntries);
+  for (const { ref, links } of people) {
+    const replayed = replayUser(links);
     if (!replayed.ok) throw new Error(replayed.detail);
-    cluster.users.set(toHex(ref[1]), {
-      ref,
-      links: [...chainEntries],
-      states: [...replayed.value.states],
-    });
+    const states = [...replayed.value.states];
+    cluster.users.set(toHex(ref[1]), { ref, links: [...links], states });
   }
   const { ref, state } = chain;
   cluster.pools.set(toHex(ref[1]), { ref, links: [...chain.links], states: [state] });
@@ -54,7 +46,7 @@ export function writtenPool({ cluster, time }: TestWorld, people: readonly TestP
     count: number,
     authorOf = (at: number) => at % people.length,
   ): Iterable<readonly [string, Bytes]> {
-    const [incarnation, salt] = [new Uint8Array(INCARNATION_BYTES), new Uint8Array(SALT_BYTES)];
+    const incarnation = new Uint8Array(INCARNATION_BYTES);
     const inPool = { pool: ref[1], poolSeq: state.seq, poolHead: state.head, incarnation };
     const keys = logKeys(ref[1], 'first');
     const logs = people.map(({ device }) => ({ device, seq: 0, previous: NO_RECORD }));
@@ -63,19 +55,15 @@ export function writtenPool({ cluster, time }: TestWorld, people: readonly TestP
       const log = logs[authorOf(at)];
       if (log === undefined) throw new Error('there is no such author');
       const { device, seq, previous } = log;
-      const body = encodeCbor({ v: 1, text: `message ${at}` });
       const place = { ...inPool, device: device.id, seq, previous, ms: startMs + at, counter: 0 };
-      const header = encodeRecordHeader({
-        ...place,
-        kind: 'text',
-        content: recordContent(salt, body),
-      });
-      const record = joinRecord(header, device.sign(recordSignInput(header)));
-      Object.assign(log, { seq: seq + 1, previous: recordHash(header) });
-      yield [
-        keys.record(logKeyOf(device.id, incarnation), seq),
-        encodeCbor({ record, salt, body }),
-      ];
+      const sign = (_: Bytes, message: Bytes) => device.sign(message);
+      const { id, wire } = writtenRecord(
+        { ...place, kind: 'text' },
+        { text: `message ${at}` },
+        sign,
+      );
+      Object.assign(log, { seq: seq + 1, previous: id });
+      yield [keys.record(logKeyOf(device.id, incarnation), seq), encodeCbor(wire)];
     }
   }
   return { ref, invites, messages };

@@ -7,7 +7,6 @@ import { OPTIONS } from '../src/features/events/pool-events.ts';
 import { clockAt, DAY_MS, dayOf } from '../src/features/events/zones.ts';
 import { textOfPoll } from '../src/features/polls/poll-text.ts';
 import { WrittenLog } from './written-conversation.ts';
-import { EMPTY_SIGNATURE } from './written-history.ts';
 
 const WEEK_MS = 7 * DAY_MS;
 const WEEKS_AHEAD = 52;
@@ -15,10 +14,8 @@ const WEEKS_ANSWERED_AHEAD = 8;
 
 /** The first of the authors of `headers` plans the series, `weeks` before those. All answer for each date eight weeks ahead. */
 export function* writtenSeries(headers: readonly RecordHeader[], count: number, weeks: number) {
-  const logOf = (model: RecordHeader, log: 'first' | 'second') =>
-    new WrittenLog(model, log, () => EMPTY_SIGNATURE);
-  const [texts] = headers.slice(0, 1).map((it) => logOf(it, 'first'));
-  const logs = headers.map((it) => logOf(it, 'second'));
+  const [texts] = headers.slice(0, 1).map((it) => new WrittenLog(it, 'first'));
+  const logs = headers.map((it) => new WrittenLog(it, 'second'));
   const [relations] = logs;
   if (texts === undefined || relations === undefined) return;
   const plannedMs = Math.min(...headers.map(({ ms }) => ms)) - weeks * WEEK_MS;

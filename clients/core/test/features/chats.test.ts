@@ -21,8 +21,8 @@ import { openWithSlowWrites, storedText, userOf } from '../../testing/conversati
 import { withoutDefaults } from '../../testing/defaults.ts';
 import { fileOf, stopAll, type TestClient } from '../../testing/index.ts';
 import { Club, replacePasskey } from '../../testing/losses/club.ts';
-import { apart, subscribe } from '../../testing/phones.ts';
 import { pretend } from '../../testing/pretend.ts';
+import { apart, subscribe } from '../../testing/subscribed.ts';
 import type { TestDevice } from '../../testing/test-client.ts';
 import { useRealCryptography } from '../../testing/test-seed.ts';
 

@@ -5,7 +5,7 @@ import { visit } from '../../testing/apart.ts';
 import { chatOf, chatsOf, groupOf, named, open, write } from '../../testing/chats.ts';
 import { act, messageAt, restart, say, userOf } from '../../testing/conversation.ts';
 import { stopAll, type TestClient } from '../../testing/index.ts';
-import { apart } from '../../testing/phones.ts';
+import { apart } from '../../testing/subscribed.ts';
 import { useRealCryptography } from '../../testing/test-seed.ts';
 
 useRealCryptography(t);

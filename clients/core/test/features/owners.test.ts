@@ -13,7 +13,7 @@ import {
   TestWorld,
   twoInAPool,
 } from '../../testing/index.ts';
-import { apart } from '../../testing/phones.ts';
+import { apart } from '../../testing/subscribed.ts';
 import { useRealCryptography } from '../../testing/test-seed.ts';
 
 useRealCryptography(t);

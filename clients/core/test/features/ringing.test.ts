@@ -22,7 +22,7 @@ import {
   type TestDevice,
   twoInAPool,
 } from '../../testing/index.ts';
-import { apart } from '../../testing/phones.ts';
+import { apart } from '../../testing/subscribed.ts';
 import { useRealCryptography } from '../../testing/test-seed.ts';
 
 const VOICE = { hasMicrophone: true, hasCamera: false, hasScreen: false };

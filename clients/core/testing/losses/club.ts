@@ -74,7 +74,7 @@ export async function extendAll(places: readonly TestDevice[]): Promise<number> 
     if (account === undefined) continue;
     const { user } = account;
     for (const keyHolder of [account, await loadRetiredKeys(place.store)]) {
-      const state = cluster.users.get(toHex(user[1]))?.states.at(-1);
+      const state = cluster.userState(user);
       if (keyHolder === undefined || state === undefined) continue;
       const { device, keys } = keyHolder;
       const position = { v: 1, user, seq: state.seq + 1, prev: state.head, time: time.nowMs() };
@@ -101,9 +101,8 @@ export async function replacePasskey(client: TestClient, authenticator: FakeAuth
   const secrets = authenticator.secrets.splice(0);
   authenticator.choosesAnotherPlace = true;
   await client.succeeds(rockpool.addPasskey(await client.succeeds(rockpool.createPasskey())));
-  await client.succeeds(
-    rockpool.removePasskey(Buffer.from(old?.passkey.credential.id ?? []).toString('hex')),
-  );
+  const id = toHex(old?.passkey.credential.id ?? new Uint8Array(0));
+  await client.succeeds(rockpool.removePasskey(id));
   authenticator.passkeys.shift();
   return secrets;
 }
@@ -124,5 +123,5 @@ export async function addSpare(
   const spare = await client.succeeds(client.rockpool.createPasskey());
   Object.assign(authenticator, { givesSecrets, confirm, failure: undefined });
   await client.succeeds(client.rockpool.addPasskey(spare));
-  return Buffer.from(spare.id).toString('hex');
+  return toHex(spare.id);
 }

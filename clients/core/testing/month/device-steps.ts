@@ -118,7 +118,7 @@ export const DEVICE_STEPS = {
     if (listed === undefined) return false;
     if (!(await scene.attempt(device.rockpool.shutOutDevice(listed, undefined, others))))
       return false;
-    for (const { facts } of Object.values(scene.pools)) {
+    for (const facts of scene.allFacts) {
       facts.device(name).isStolen = true;
       facts.remove(device.name, name, storedBy(facts, device.name));
     }

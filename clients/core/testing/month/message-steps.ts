@@ -4,6 +4,7 @@ import type { ActionResult, PoolView, SendOptions } from '../../src/index.ts';
 import { fileOf } from '../test-client.ts';
 import type { Device } from './device.ts';
 import { contentOfFile, drafted, labelsIn, written } from './labels.ts';
+import type { Facts } from './model/facts.ts';
 import { find, type Shown } from './model/screen.ts';
 import type { Pool } from './pool.ts';
 import type { Scene } from './scene.ts';
@@ -75,21 +76,15 @@ export const MESSAGE_STEPS = {
   },
   read: async ({ scene, device, pool }, which) => {
     const { facts } = scene;
-    const shown = (scene.screenOf(device)?.messages ?? []).filter(({ label }) => {
-      return !facts.message(label).isNote && (which === 'all' || which.split(',').includes(label));
-    });
+    const shown = (scene.screenOf(device)?.messages ?? []).filter(
+      ({ label }) =>
+        !facts.message(label).isNote && (which === 'all' || which.split(',').includes(label)),
+    );
     // As in the page, the pool is on the screen, and only the entries that are named count as read.
     device.rockpool.setActivePool(pool.id, [], [pool.id]);
     if (which === 'all') skipAll({ scene, device, pool }, shown);
-    else
-      device.rockpool.markShown(
-        pool.id,
-        shown.map(({ id }) => id),
-      );
-    for (const { label } of shown) {
-      facts.message(label).readBy.add(personOf(device.name));
-      facts.device(device.name).read.add(label);
-    }
+    else device.rockpool.markShown(pool.id, idsOf(shown));
+    for (const { label } of shown) recordRead(facts, device.name, label);
     return true;
   },
 } satisfies Partial<Record<DeviceVerb, PoolStep>>;
@@ -98,23 +93,24 @@ export const MESSAGE_STEPS = {
 function skipAll({ scene, device, pool }: InPool, shown: readonly Shown[]): void {
   const { rockpool, name } = device;
   const guestsOf = ({ entries }: PoolView) => entries.filter((it) => 'isInChat' in it);
-  const skipped = new Set(guestsOf(pool).map(({ id }) => id));
+  const skipped = new Set(idsOf(guestsOf(pool)));
   for (const other of scene.madePools) {
     for (const { id, label } of scene.screenOf(device, other)?.messages ?? []) {
-      if (!skipped.has(id)) continue;
-      other.facts.message(label).readBy.add(personOf(name));
-      other.facts.device(name).read.add(label);
+      if (skipped.has(id)) recordRead(other.facts, name, label);
     }
   }
   rockpool.skipUnread(pool.id, pool.unreadRuns ?? {});
   for (const chat of rockpool.view().pools) {
     const read = guestsOf(chat).filter(({ id }) => shown.some((it) => it.id === id));
-    if (read.length > 0)
-      rockpool.markShown(
-        chat.id,
-        read.map(({ id }) => id),
-      );
+    if (read.length > 0) rockpool.markShown(chat.id, idsOf(read));
   }
+}
+
+const idsOf = (entries: readonly { readonly id: string }[]) => entries.map(({ id }) => id);
+
+function recordRead(facts: Facts, device: string, label: string): void {
+  facts.message(label).readBy.add(personOf(device));
+  facts.device(device).read.add(label);
 }
 
 function idOf({ scene, device }: InPool, label: string): string | undefined {

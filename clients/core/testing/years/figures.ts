@@ -56,9 +56,9 @@ function streamsOf(items: readonly StoredItem[] = []): number {
 
 /** In percent of the chain entries or bytes that ordinary statements may use. */
 function fullestOf(chains: readonly StoredChain<unknown>[], bytesMax: number): number {
-  const shares = chains.flatMap(({ links: chainEntries }) => [
-    chainEntries.length / (CHAIN_ENTRIES_MAX - CHAIN_RESERVED_ENTRIES),
-    chainEntries.reduce((sum, it) => sum + it.envelope.length, 0) / bytesMax,
+  const shares = chains.flatMap(({ links }) => [
+    links.length / (CHAIN_ENTRIES_MAX - CHAIN_RESERVED_ENTRIES),
+    links.reduce((sum, it) => sum + it.envelope.length, 0) / bytesMax,
   ]);
   return 100 * Math.max(...shares);
 }
