@@ -52,7 +52,7 @@ export class FakeMailbox {
   throwsAtBadRequests = true;
   readonly #store: MemoryMail | MemoryBackups;
   readonly #time: VirtualTime;
-  /** Each answers a `wait` if one of its boxes has changed. */
+  /** Each answers a `wait` if one of its namespaces has changed. */
   readonly #waiting = new Set<() => void>();
 
   /** It has its own state, disk and requests. With the state `none`, the mailbox is a released one. */

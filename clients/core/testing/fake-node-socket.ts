@@ -1,3 +1,5 @@
+// The node's end of one client's socket in the fake cluster, which answers its requests.
+
 import {
   admitInput,
   type Bytes,

@@ -1,4 +1,4 @@
-// The recovery window of a fake cluster that was restored from an older state: collects the links that the
+// The recovery window of a fake cluster that was restored from an older state: collects the chain entries that the
 // cluster lost, and appends them when the window ends.
 
 import {

@@ -111,13 +111,13 @@ export async function replacePasskey(client: TestClient, authenticator: FakeAuth
 export async function addSpare(
   client: TestClient,
   authenticator: FakeAuthenticator,
-  error?: 'cancelled' | 'noSecret',
+  promptFailure?: 'cancelled' | 'noSecret',
 ): Promise<string> {
   const { givesSecrets, confirm, prompts } = authenticator;
   authenticator.choosesAnotherPlace = true;
-  if (error === 'noSecret') authenticator.givesSecrets = 'never';
+  if (promptFailure === 'noSecret') authenticator.givesSecrets = 'never';
   authenticator.confirm = async () => {
-    if (error === 'cancelled' && authenticator.prompts > prompts + 1)
+    if (promptFailure === 'cancelled' && authenticator.prompts > prompts + 1)
       authenticator.failure = 'cancelled';
   };
   const spare = await client.succeeds(client.rockpool.createPasskey());

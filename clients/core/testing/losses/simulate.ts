@@ -251,17 +251,17 @@ export class Losses {
   async #comeBackBySpare(person: Person): Promise<void> {
     if (hasOnlyPaper(person)) await this.#addFirstPasskey(person);
     const { authenticator } = inUse(person);
-    const error = this.#pick([undefined, 'cancelled', 'noSecret'] as const);
-    this.story.push(`(${error ?? 'no trouble'})`);
+    const promptFailure = this.#pick([undefined, 'cancelled', 'noSecret'] as const);
+    this.story.push(`(${promptFailure ?? 'no trouble'})`);
     const known = new Set(authenticator.secrets.map(toHex));
     const [spare, isSaidToRestore] = await this.#visit(person, async (client) => {
-      const id = await addSpare(client, authenticator, error);
+      const id = await addSpare(client, authenticator, promptFailure);
       await client.world.time.pass(3_000);
       const { state, withoutOpener = [] } = client.view.me?.restore ?? {};
       return [id, state === 'saved' && !withoutOpener.includes(id)] as const;
     });
-    assert.equal(isSaidToRestore, error === undefined);
-    if (error === 'noSecret') authenticator.givesSecrets = 'never';
+    assert.equal(isSaidToRestore, promptFailure === undefined);
+    if (promptFailure === 'noSecret') authenticator.givesSecrets = 'never';
     person.devices.push(this.#club.device(authenticator));
     await this.#visit(person, async (client) => {
       const { rockpool } = client;

@@ -88,7 +88,7 @@ export class MemoryMail {
     const { quotas, newId, nowMs } = this.#deps;
     const { quotaBytes: diskBytes, poolBytes: namespaceBytes, accountBytes } = quotas;
     Object.assign(this.#quotas, { diskBytes, namespaceBytes, accountBytes });
-    // This stands for the server's sweep, since other boxes count in the quotas.
+    // This stands for the server's sweep, since other namespaces count in the quotas.
     for (const pool of this.#catalog.namespaces.keys()) this.#expire(pool);
     const rows = items.map((item) => ({ ...rowOf(asker, item, newId(), nowMs()), item }));
     const plan = this.#catalog.planPut(hex(asker.pool), hex(asker.user), rows);

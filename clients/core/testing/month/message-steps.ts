@@ -92,8 +92,8 @@ export const MESSAGE_STEPS = {
 /** A chat shows whispers that count for their shared pool. Skipping reads them only in the chat. */
 function skipAll({ scene, device, pool }: InPool, shown: readonly Shown[]): void {
   const { rockpool, name } = device;
-  const guestsOf = ({ entries }: PoolView) => entries.filter((it) => 'isInChat' in it);
-  const skipped = new Set(idsOf(guestsOf(pool)));
+  const whispersIn = ({ entries }: PoolView) => entries.filter((it) => 'isInChat' in it);
+  const skipped = new Set(idsOf(whispersIn(pool)));
   for (const other of scene.madePools) {
     for (const { id, label } of scene.screenOf(device, other)?.messages ?? []) {
       if (skipped.has(id)) recordRead(other.facts, name, label);
@@ -101,7 +101,7 @@ function skipAll({ scene, device, pool }: InPool, shown: readonly Shown[]): void
   }
   rockpool.skipUnread(pool.id, pool.unreadRuns ?? {});
   for (const chat of rockpool.view().pools) {
-    const read = guestsOf(chat).filter(({ id }) => shown.some((it) => it.id === id));
+    const read = whispersIn(chat).filter(({ id }) => shown.some((it) => it.id === id));
     if (read.length > 0) rockpool.markShown(chat.id, idsOf(read));
   }
 }

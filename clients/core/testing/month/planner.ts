@@ -32,6 +32,8 @@ const DEVICES_TOGETHER = [1, 1, 1, 2, 2, 2, 2, 2, 3, 4];
 const DEVICES_PER_PERSON_MAX = 6;
 /** The people of the chat. They stay in their pools, so their first messages are never copied (CHAT-6). */
 const CHATTING = ['a', 'b'];
+/** A verb that is named more often is drawn more often. */
+const WRITING = 'send send send send file file note draft whisper whisper'.split(' ');
 const NOT_IN: Record<PoolName, readonly string[]> = {
   club: [],
   team: ['note'],
@@ -143,7 +145,7 @@ class Planner {
     if (team.id !== undefined && chat.id === undefined && dice.chance(0.5))
       yield* this.#startChat();
     for (let count = dice.pick(DEVICES_TOGETHER); count > 0; count--) {
-      const name = dice.pick(dice.chance(0.1) ? this.#unaware() : this.#inUse());
+      const name = dice.pick(dice.chance(0.1) ? this.#all() : this.#inUse());
       yield `${name} come`;
     }
     if (dice.chance(0.7)) yield 'seconds 2';
@@ -181,7 +183,7 @@ class Planner {
     if (roll <= 40) yield* this.#write(device, screen);
     else if (roll <= 64 || isThief) yield* this.#change(device, screen);
     else if (roll <= 76) yield this.#read(device, screen);
-    else if (roll <= 81) yield this.#error(device);
+    else if (roll <= 81) yield this.#fault(device);
     else if (roll <= 89) yield* this.#manageDevices(device);
     else yield* this.#managePool(device, screen);
   }
@@ -204,19 +206,7 @@ class Planner {
     const to = dice.pick([...this.#scene.facts.members]);
     const isUnsent = draft !== undefined && !this.#scene.facts.texts.has(draft);
     if (isUnsent && dice.chance(0.5)) return yield `${device} send ${draft}`;
-    const kinds = [
-      'send',
-      'send',
-      'send',
-      'send',
-      'file',
-      'file',
-      'note',
-      'draft',
-      'whisper',
-      'whisper',
-    ];
-    const kind = dice.pick(kinds.filter((it) => !NOT_IN[this.#scene.pool.name].includes(it)));
+    const kind = dice.pick(WRITING.filter((it) => !NOT_IN[this.#scene.pool.name].includes(it)));
     if (kind !== 'whisper') yield `${device} ${kind} ${label}`;
     else yield `${device} ${dice.chance(0.25) ? 'whisper-file' : 'whisper'} ${label} ${to}`;
     if (kind === 'file' && dice.chance(0.3)) yield `${device} link ${label}`;
@@ -236,13 +226,12 @@ class Planner {
     const marked = choices.filter((it) =>
       verb === 'pin' ? it.isPinned : it.reactions.includes(person),
     );
-    const revokesAccess =
-      (verb === 'pin' || verb === 'react') && marked.length > 0 && dice.chance(0.5);
-    const { label } = dice.pick(revokesAccess ? marked : choices.slice(-6));
+    const undoes = (verb === 'pin' || verb === 'react') && marked.length > 0 && dice.chance(0.5);
+    const { label } = dice.pick(undoes ? marked : choices.slice(-6));
     if (verb === 'reply') yield `${device} reply ${this.#label('m')} ${label}`;
     else if (verb === 'edit') yield `${device} edit ${label} ${this.#label('e')}`;
     else if (verb === 'delete') yield `${device} delete ${label}`;
-    else yield `${device} ${verb} ${label} ${revokesAccess ? 'off' : 'on'}`;
+    else yield `${device} ${verb} ${label} ${undoes ? 'off' : 'on'}`;
   }
 
   #read(device: string, { messages }: Screen): string {
@@ -251,7 +240,7 @@ class Planner {
     return `${device} read ${isAll ? 'all' : some.map(({ label }) => label)}`;
   }
 
-  #error(device: string): string {
+  #fault(device: string): string {
     const node = this.#dice.pick(['1', '2']);
     const ofDevice = ['lose-server', 'crash', 'export'].map((verb) => `${device} ${verb}`);
     return this.#dice.pick([...ofDevice, `stop-node ${node}`, 'stop-servers', 'drop-connections']);
@@ -266,7 +255,7 @@ class Planner {
 
   *#manageDevices(device: string): Steps {
     const dice = this.#dice;
-    const own = this.#remaining().filter((it) => personOf(it) === personOf(device));
+    const own = this.#remainingOf(personOf(device));
     if (!own.includes(device)) return;
     if (dice.chance(0.25)) return yield* this.#lose(dice.pick(own));
     if (own.length > 1 && dice.chance(0.3)) {
@@ -286,7 +275,7 @@ class Planner {
     for (let count = dice.between(0, 3); count > 0; count--) yield* this.#act(lost);
     if (dice.chance(0.5)) yield 'seconds 2';
     yield* this.#prepareRemoval(lost);
-    const own = this.#remaining().filter((it) => personOf(it) === personOf(lost));
+    const own = this.#remainingOf(personOf(lost));
     const isNew = own.length === 0 || dice.chance(0.3);
     const remover = isNew ? this.#newDevice(lost) : dice.pick(own);
     if (!this.#scene.world.cluster.isUp) yield 'start-servers';
@@ -360,7 +349,7 @@ class Planner {
   }
 
   *#removeMember(remover: string, person: string): Steps {
-    const devices = this.#remaining().filter((it) => personOf(it) === person);
+    const devices = this.#remainingOf(person);
     if (devices.length === 0) return;
     const removed = this.#dice.pick(devices);
     yield* this.#prepareRemoval(removed);
@@ -394,15 +383,19 @@ class Planner {
   }
 
   #inUse(): readonly string[] {
-    return this.#unaware().filter((name) => this.#scene.isInUse(name));
+    return this.#all().filter((name) => this.#scene.isInUse(name));
   }
 
   #remaining(): readonly string[] {
-    return this.#unaware().filter((name) => this.#scene.facts.remains(name));
+    return this.#all().filter((name) => this.#scene.facts.remains(name));
   }
 
-  /** Also the devices that are removed or stolen, and still show the pool until they hear of that. */
-  #unaware(): readonly string[] {
+  #remainingOf(person: string): readonly string[] {
+    return this.#remaining().filter((it) => personOf(it) === person);
+  }
+
+  /** The list includes the devices that are removed or stolen, which still show the pool until they hear of that. */
+  #all(): readonly string[] {
     return [...this.#scene.devices.keys()];
   }
 
@@ -422,7 +415,7 @@ class Planner {
 
   #newDevice(sibling: string): string {
     const person = personOf(sibling);
-    const own = [...this.#scene.devices.keys()].filter((it) => personOf(it) === person);
+    const own = this.#all().filter((it) => personOf(it) === person);
     return `${person}${own.length + 1}`;
   }
 }

@@ -21,10 +21,10 @@ export function readScreen(
   if (pool === undefined) return undefined;
   const shownIn = (it: PoolView, entries = it.entries) =>
     entries.flatMap((entry) => shownOf(it, entry, personOf));
-  const isForeign = (entry: Entry) => 'isInChat' in entry;
-  const isElsewhere = (entry: Entry) => isForeign(entry) || 'isChatInvite' in entry;
+  const isInChat = (entry: Entry) => 'isInChat' in entry;
+  const isElsewhere = (entry: Entry) => isInChat(entry) || 'isChatInvite' in entry;
   const guests = pools
-    .flatMap((it) => shownIn(it, it.entries.filter(isForeign)))
+    .flatMap((it) => shownIn(it, it.entries.filter(isInChat)))
     .filter(({ label }) => facts.messages.has(label));
   const notes = name === 'club' && ownPool !== undefined ? shownIn(ownPool) : [];
   const unreadElsewhere = pool.entries.filter((it) => isElsewhere(it) && isUnread(pool, it.id));

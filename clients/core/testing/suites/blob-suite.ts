@@ -1,3 +1,5 @@
+// Contract tests for a platform's blobs.
+
 import type { BlobPort } from '../../src/base/ports.ts';
 import { isEqual, pattern, type SuiteTest } from './suite-test.ts';
 

@@ -21,14 +21,35 @@ import { Negotiation } from '../../src/net/mesh/negotiation.ts';
 import { openConnection } from '../../src/net/paths/hidden-address.ts';
 import { withTimeout } from './suite-test.ts';
 
+/** Conditions that are checked after every event. */
+class Conditions {
+  readonly #checks = new Set<() => void>();
+
+  until(description: string, holds: () => boolean): Promise<void> {
+    const met = new Promise<void>((resolve) => {
+      const check = () => {
+        if (!holds()) return;
+        this.#checks.delete(check);
+        resolve();
+      };
+      this.#checks.add(check);
+      check();
+    });
+    return withTimeout(description, met);
+  }
+
+  protected afterEvent(): void {
+    for (const check of this.#checks) check();
+  }
+}
+
 /** A channel of one side, with all events that it reported. */
-export class TestChannel {
+export class TestChannel extends Conditions {
   channel: Channel | undefined;
   readonly received: Bytes[] = [];
   closed = false;
   /** Buffered bytes at the last drain event. */
   leftWhenDrained = Number.POSITIVE_INFINITY;
-  readonly #watchers = new Set<() => void>();
   isOpen = false;
 
   readonly events: ChannelEvents = {
@@ -38,25 +59,9 @@ export class TestChannel {
     onDrained: () => this.#record(() => (this.leftWhenDrained = this.channel?.bufferedBytes ?? 0)),
   };
 
-  /** Resolves once the condition is true. Checked after every event. */
-  until(description: string, holds: () => boolean): Promise<void> {
-    return withTimeout(
-      description,
-      new Promise((resolve) => {
-        const check = () => {
-          if (!holds()) return;
-          this.#watchers.delete(check);
-          resolve();
-        };
-        this.#watchers.add(check);
-        check();
-      }),
-    );
-  }
-
-  #record(note: () => unknown): void {
-    note();
-    for (const check of this.#watchers) check();
+  #record(change: () => unknown): void {
+    change();
+    this.afterEvent();
   }
 }
 
@@ -74,7 +79,7 @@ export type SideSignal =
 const NO_SERVERS: IcePaths = { stun: [], turn: undefined, relayOnly: false };
 
 /** One side of a connection, with its channels by label. */
-export class TestSide {
+export class TestSide extends Conditions {
   readonly connection: PeerConnection;
   readonly channels = new Map<string, TestChannel>();
   /** The last local description. */
@@ -82,7 +87,6 @@ export class TestSide {
   broken: string | undefined;
   readonly #negotiation: Negotiation;
   readonly #states = new Set<string>();
-  readonly #watchers = new Set<() => void>();
   /** Delivers this side's signals to the other. */
   sendSignal: (signal: SideSignal) => void = () => {};
 
@@ -92,6 +96,7 @@ export class TestSide {
     tap: Partial<PeerConnectionEvents> = {},
     paths: IcePaths = NO_SERVERS,
   ) {
+    super();
     this.connection = openConnection(port, paths, {
       onNegotiationNeeded: () => {
         tap.onNegotiationNeeded?.();
@@ -106,19 +111,19 @@ export class TestSide {
       onState: (state) => {
         this.#states.add(state);
         tap.onState?.(state);
-        for (const check of this.#watchers) check();
+        this.afterEvent();
       },
     });
     this.#negotiation = new Negotiation(this.connection, polite, {
       sendDescription: async (role, sdp, offer) => {
-        this.sdp = textOf(sdp);
+        this.sdp = new TextDecoder().decode(sdp);
         const described = { type: 'description', role, sdp: this.sdp } as const;
         this.sendSignal(offer === undefined ? described : { ...described, offer: toHex(offer) });
       },
       sendCandidate: (candidate, mid) => this.sendSignal({ type: 'candidate', candidate, mid }),
       onBroken: (reason) => {
         this.broken = reason;
-        for (const check of this.#watchers) check();
+        this.afterEvent();
       },
     });
   }
@@ -144,25 +149,12 @@ export class TestSide {
 
   /** Resolves once the connection has been in this state. */
   untilState(wanted: string): Promise<void> {
-    return this.#until(`the connection is ${wanted}`, () => this.#states.has(wanted));
+    return this.until(`the connection is ${wanted}`, () => this.#states.has(wanted));
   }
 
   /** Resolves once the platform has refused a step. */
   untilBroken(): Promise<void> {
-    return this.#until('the platform refuses a step', () => this.broken !== undefined);
-  }
-
-  #until(description: string, holds: () => boolean): Promise<void> {
-    return withTimeout(
-      description,
-      new Promise((resolve) => {
-        const check = () => {
-          if (holds()) resolve();
-        };
-        this.#watchers.add(check);
-        check();
-      }),
-    );
+    return this.until('the platform refuses a step', () => this.broken !== undefined);
   }
 
   create(label: string, sent?: 'once'): TestChannel {
@@ -176,8 +168,4 @@ export class TestSide {
     this.channels.set(label, line);
     return line;
   }
-}
-
-function textOf(sdp: Bytes): string {
-  return new TextDecoder().decode(sdp);
 }

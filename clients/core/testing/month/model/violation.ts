@@ -1,3 +1,5 @@
+// The properties that the model checks, and the error that reports a violation of one.
+
 export const PROPERTIES = {
   stays:
     'What a remaining member has seen stays, unless it was deleted, has expired or was disowned.',
