@@ -16,7 +16,7 @@ import { BEGUN_ROW } from '../../clients/core/src/features/shared-folders/backup
 import { unpackBundle } from '../../clients/core/src/features/shared-folders/bundle-file.ts';
 import { sharedSecrets } from '../../clients/core/src/features/welcome/shared-secrets.ts';
 import { loadUnread } from '../../clients/core/src/pool/unread/stored-unread.ts';
-import { isLeft } from '../../clients/core/testing/apart.ts';
+import { isUploaded } from '../../clients/core/testing/apart.ts';
 import { joinsUnasked } from '../../clients/desktop/src/agent/joins-unasked.ts';
 import { LostOriginals } from '../../clients/desktop/src/features/files/lost-originals.ts';
 import { OwnReceiver } from '../../clients/desktop/src/features/nearby/own-receiver.ts';
@@ -269,7 +269,10 @@ for (const [commit, forms] of rare.rareSamples()) {
     t.test(`${commit}: a device knows what it has left in the mailbox`, async (t) => {
       const a = await openAlone(later.mailing);
       t.ok(
-        isLeft(a, a.pool.entries.find((it) => it.kind === 'text' && it.text === 'left')?.id ?? ''),
+        isUploaded(
+          a,
+          a.pool.entries.find((it) => it.kind === 'text' && it.text === 'left')?.id ?? '',
+        ),
       );
       const { cluster, time } = a.world;
       cluster.mailbox.state = 'up';

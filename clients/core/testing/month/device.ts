@@ -56,7 +56,8 @@ export class Device extends TestDevice {
   async start(fragment = ''): Promise<void> {
     const tab = {};
     if (this.isCutOff) this.world.cluster.keepOut(tab);
-    this.#client = this.open(fragment, () => ({ keys: seededKeyPort(this.dice, this.points) }), tab);
+    const keys = seededKeyPort(this.dice, this.points);
+    this.#client = this.open(fragment, () => ({ keys }), tab);
     await this.client.until(`${this.name} has read its store`, () => {
       const { stage, pools, ownPool } = this.client.view;
       return stage !== 'starting' && [...pools, ownPool].every((it) => it?.isReading !== true);
