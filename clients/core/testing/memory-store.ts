@@ -1,3 +1,5 @@
+// The product's stores in memory, with what only tests need.
+
 import type { Bytes } from '@rockpool/protocol';
 import { MemoryBlobs as Blobs } from '../src/base/memory/memory-blobs.ts';
 import { MemoryKeys as Keys } from '../src/base/memory/memory-keys.ts';
@@ -28,10 +30,15 @@ export interface MemoryOriginal {
 export class MemoryBlobs extends Blobs {
   /** Free bytes that the platform reports; undefined if it reports none. */
   spaceBytes: number | undefined;
-  /** Names in the order in which they were flushed. */
-  readonly flushed: string[] = [];
-
   readonly #originals = new Map<string, MemoryOriginal>();
+
+  /** The copy has the content of linked originals as files of its own. */
+  async copy(): Promise<MemoryBlobs> {
+    const copy = new MemoryBlobs();
+    for (const name of await this.names())
+      await copy.write(name, 0, await this.read(name, 0, Number.POSITIVE_INFINITY));
+    return copy;
+  }
 
   async link(name: string, original: unknown): Promise<boolean> {
     this.#originals.set(name, original as MemoryOriginal);
@@ -59,9 +66,5 @@ export class MemoryBlobs extends Blobs {
 
   override async freeBytes(): Promise<number | undefined> {
     return this.spaceBytes;
-  }
-
-  override async flush(name: string): Promise<void> {
-    this.flushed.push(name);
   }
 }

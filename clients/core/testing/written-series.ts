@@ -7,7 +7,6 @@ import { OPTIONS } from '../src/features/events/pool-events.ts';
 import { clockAt, DAY_MS, dayOf } from '../src/features/events/zones.ts';
 import { textOfPoll } from '../src/features/polls/poll-text.ts';
 import { WrittenLog } from './written-conversation.ts';
-import { EMPTY_SIGNATURE } from './written-history.ts';
 
 const WEEK_MS = 7 * DAY_MS;
 const WEEKS_AHEAD = 52;
@@ -15,12 +14,10 @@ const WEEKS_ANSWERED_AHEAD = 8;
 
 /** The first of the authors of `headers` plans the series, `weeks` before those. All answer for each date eight weeks ahead. */
 export function* writtenSeries(headers: readonly RecordHeader[], count: number, weeks: number) {
-  const logOf = (model: RecordHeader, log: 'first' | 'second') =>
-    new WrittenLog(model, log, () => EMPTY_SIGNATURE);
-  const [texts] = headers.slice(0, 1).map((it) => logOf(it, 'first'));
-  const logs = headers.map((it) => logOf(it, 'second'));
-  const [notes] = logs;
-  if (texts === undefined || notes === undefined) return;
+  const [texts] = headers.slice(0, 1).map((it) => new WrittenLog(it, 'first'));
+  const logs = headers.map((it) => new WrittenLog(it, 'second'));
+  const [relations] = logs;
+  if (texts === undefined || relations === undefined) return;
   const plannedMs = Math.min(...headers.map(({ ms }) => ms)) - weeks * WEEK_MS;
   const dayAt = (series: number, week: number) =>
     dayOf(clockAt(plannedMs + week * WEEK_MS + (2 * series + 1) * DAY_MS));
@@ -33,8 +30,8 @@ export function* writtenSeries(headers: readonly RecordHeader[], count: number, 
     const question = textOfLine({ ...plan, kind: 'planned' });
     const ms = plannedMs + 3 * series;
     const of = yield* texts.add('text', ms, { text: textOfPoll({ question, options: OPTIONS }) });
-    yield* notes.add('poll', ms + 1, { of, multiple: 0 });
-    yield* notes.add('event', ms + 2, { of, ...plan });
+    yield* relations.add('poll', ms + 1, { of, multiple: 0 });
+    yield* relations.add('event', ms + 2, { of, ...plan });
     ids.push(of);
   }
   for (let week = 1; week < weeks + WEEKS_ANSWERED_AHEAD; week++) {

@@ -11,10 +11,8 @@ import { loadAccount } from '../../src/identity/account.ts';
 import { loadRetiredKeys } from '../../src/identity/retired-keys.ts';
 import { visit } from '../apart.ts';
 import { FakeAuthenticator } from '../fake-passkeys.ts';
-import { type TestClient, type TestDevice, TestWorld } from '../test-client.ts';
+import { type Steps, type TestClient, type TestDevice, TestWorld } from '../test-client.ts';
 import { Encrypted } from './encrypted.ts';
-
-type Steps<T> = (client: TestClient) => T | Promise<T>;
 
 export class Club {
   readonly world = new TestWorld();
@@ -48,10 +46,7 @@ export class Club {
         if (this.poolId !== '') return;
         this.poolId = (await client.succeeds(rockpool.createPool('Harbour'))).poolId;
         await client.succeeds(rockpool[hasBackup ? 'setBackup' : 'setMailbox'](this.poolId, true));
-        const { link } = await client.succeeds(
-          rockpool.invite(this.poolId, Object.keys(people).length - 1),
-        );
-        fragment = link.slice(link.indexOf('#') + 1);
+        fragment = await client.inviteFragment(this.poolId, Object.keys(people).length - 1);
       };
       await visit(place, arrive, fragment);
     }
@@ -62,12 +57,8 @@ export class Club {
   /** Signs in if the device asks for that, and opens the pool without reading it. */
   visit<T = undefined>(place: TestDevice, steps?: Steps<T>, paperKey?: string): Promise<T> {
     return visit(place, async (client) => {
-      const { rockpool, view } = client;
-      if (view.stage === 'signedOut')
-        await client.succeeds(
-          paperKey ? rockpool.recoverAccount(paperKey, false) : rockpool.signIn(),
-        );
-      rockpool.setActivePool(this.poolId, [], [this.poolId]);
+      await client.signInIfAsked(paperKey);
+      client.rockpool.setActivePool(this.poolId, [], [this.poolId]);
       await this.world.time.pass(3_000);
       return (await steps?.(client)) as T;
     });
@@ -82,10 +73,10 @@ export async function extendAll(places: readonly TestDevice[]): Promise<number> 
     const [account, platform] = [await loadAccount(place.store), place.platform()];
     if (account === undefined) continue;
     const { user } = account;
-    for (const held of [account, await loadRetiredKeys(place.store)]) {
-      const state = cluster.users.get(toHex(user[1]))?.states.at(-1);
-      if (held === undefined || state === undefined) continue;
-      const { device, keys } = held;
+    for (const keyHolder of [account, await loadRetiredKeys(place.store)]) {
+      const state = cluster.userState(user);
+      if (keyHolder === undefined || state === undefined) continue;
+      const { device, keys } = keyHolder;
       const position = { v: 1, user, seq: state.seq + 1, prev: state.head, time: time.nowMs() };
       const expiry = time.nowMs() + DEVICE_EXTENSION_MAX_MS;
       const link = encodeCbor({ ...position, kind: 'device.extend', device, expiry });
@@ -110,9 +101,8 @@ export async function replacePasskey(client: TestClient, authenticator: FakeAuth
   const secrets = authenticator.secrets.splice(0);
   authenticator.choosesAnotherPlace = true;
   await client.succeeds(rockpool.addPasskey(await client.succeeds(rockpool.createPasskey())));
-  await client.succeeds(
-    rockpool.removePasskey(Buffer.from(old?.passkey.credential.id ?? []).toString('hex')),
-  );
+  const id = toHex(old?.passkey.credential.id ?? new Uint8Array(0));
+  await client.succeeds(rockpool.removePasskey(id));
   authenticator.passkeys.shift();
   return secrets;
 }
@@ -121,17 +111,17 @@ export async function replacePasskey(client: TestClient, authenticator: FakeAuth
 export async function addSpare(
   client: TestClient,
   authenticator: FakeAuthenticator,
-  error?: 'cancelled' | 'noSecret',
+  promptFailure?: 'cancelled' | 'noSecret',
 ): Promise<string> {
   const { givesSecrets, confirm, prompts } = authenticator;
   authenticator.choosesAnotherPlace = true;
-  if (error === 'noSecret') authenticator.givesSecrets = 'never';
+  if (promptFailure === 'noSecret') authenticator.givesSecrets = 'never';
   authenticator.confirm = async () => {
-    if (error === 'cancelled' && authenticator.prompts > prompts + 1)
+    if (promptFailure === 'cancelled' && authenticator.prompts > prompts + 1)
       authenticator.failure = 'cancelled';
   };
   const spare = await client.succeeds(client.rockpool.createPasskey());
   Object.assign(authenticator, { givesSecrets, confirm, failure: undefined });
   await client.succeeds(client.rockpool.addPasskey(spare));
-  return Buffer.from(spare.id).toString('hex');
+  return toHex(spare.id);
 }

@@ -4,6 +4,7 @@ import type { ActionResult, PoolView, SendOptions } from '../../src/index.ts';
 import { fileOf } from '../test-client.ts';
 import type { Device } from './device.ts';
 import { contentOfFile, drafted, labelsIn, written } from './labels.ts';
+import type { Facts } from './model/facts.ts';
 import { find, type Shown } from './model/screen.ts';
 import type { Pool } from './pool.ts';
 import type { Scene } from './scene.ts';
@@ -25,7 +26,7 @@ export const MESSAGE_STEPS = {
     if (!(await write(at, label, 'text'))) return false;
     const { scene, device, pool } = at;
     if (pool.draft !== drafted(label)) return true;
-    await scene.succeed(device.rockpool.shareDraft(pool.id, ''));
+    await scene.world.succeeds(device.rockpool.shareDraft(pool.id, ''));
     return true;
   },
   reply: async (at, label, to) => {
@@ -38,13 +39,13 @@ export const MESSAGE_STEPS = {
   note: async ({ scene, device: { name, rockpool } }, label) => {
     const { ownPool } = rockpool.view();
     if (ownPool === undefined || scene.pool.name !== 'club') return false;
-    await scene.succeed(rockpool.sendText(ownPool.id, written(label)));
+    await scene.world.succeeds(rockpool.sendText(ownPool.id, written(label)));
     scene.facts.write(name, label, personOf(name));
     return true;
   },
   draft: async ({ scene, device, pool }, label) => {
     if (scene.facts.texts.has(label)) return false;
-    await scene.succeed(device.rockpool.shareDraft(pool.id, drafted(label)));
+    await scene.world.succeeds(device.rockpool.shareDraft(pool.id, drafted(label)));
     scene.facts.drafts.push({ ...scene.facts.act(device.name), label });
     return true;
   },
@@ -75,23 +76,15 @@ export const MESSAGE_STEPS = {
   },
   read: async ({ scene, device, pool }, which) => {
     const { facts } = scene;
-    const shown = (scene.screenOf(device)?.messages ?? []).filter(({ label }) => {
-      return (
-        !facts.message(label).isRelation && (which === 'all' || which.split(',').includes(label))
-      );
-    });
+    const shown = (scene.screenOf(device)?.messages ?? []).filter(
+      ({ label }) =>
+        !facts.message(label).isNote && (which === 'all' || which.split(',').includes(label)),
+    );
     // As in the page, the pool is on the screen, and only the entries that are named count as read.
     device.rockpool.setActivePool(pool.id, [], [pool.id]);
     if (which === 'all') skipAll({ scene, device, pool }, shown);
-    else
-      device.rockpool.markShown(
-        pool.id,
-        shown.map(({ id }) => id),
-      );
-    for (const { label } of shown) {
-      facts.message(label).readBy.add(personOf(device.name));
-      facts.device(device.name).read.add(label);
-    }
+    else device.rockpool.markShown(pool.id, idsOf(shown));
+    for (const { label } of shown) recordRead(facts, device.name, label);
     return true;
   },
 } satisfies Partial<Record<DeviceVerb, PoolStep>>;
@@ -99,24 +92,25 @@ export const MESSAGE_STEPS = {
 /** A chat shows whispers that count for their shared pool. Skipping reads them only in the chat. */
 function skipAll({ scene, device, pool }: InPool, shown: readonly Shown[]): void {
   const { rockpool, name } = device;
-  const guestsOf = ({ entries }: PoolView) => entries.filter((it) => 'isInChat' in it);
-  const skipped = new Set(guestsOf(pool).map(({ id }) => id));
+  const whispersIn = ({ entries }: PoolView) => entries.filter((it) => 'isInChat' in it);
+  const skipped = new Set(idsOf(whispersIn(pool)));
   for (const other of scene.madePools) {
     for (const { id, label } of scene.screenOf(device, other)?.messages ?? []) {
-      if (!skipped.has(id)) continue;
-      other.facts.message(label).readBy.add(personOf(name));
-      other.facts.device(name).read.add(label);
+      if (skipped.has(id)) recordRead(other.facts, name, label);
     }
   }
   rockpool.skipUnread(pool.id, pool.unreadRuns ?? {});
   for (const chat of rockpool.view().pools) {
-    const read = guestsOf(chat).filter(({ id }) => shown.some((it) => it.id === id));
-    if (read.length > 0)
-      rockpool.markShown(
-        chat.id,
-        read.map(({ id }) => id),
-      );
+    const read = whispersIn(chat).filter(({ id }) => shown.some((it) => it.id === id));
+    if (read.length > 0) rockpool.markShown(chat.id, idsOf(read));
   }
+}
+
+const idsOf = (entries: readonly { readonly id: string }[]) => entries.map(({ id }) => id);
+
+function recordRead(facts: Facts, device: string, label: string): void {
+  facts.message(label).readBy.add(personOf(device));
+  facts.device(device).read.add(label);
 }
 
 function idOf({ scene, device }: InPool, label: string): string | undefined {
@@ -142,9 +136,9 @@ async function write(
     Object.keys(options).length > 0 ||
     pool.chat?.state === 'starting' ||
     !scene.facts.remains(device.name);
-  if (!mayFail) await scene.succeed<unknown>(sending);
+  if (!mayFail) await scene.world.succeeds<unknown>(sending);
   else if (!(await scene.attempt(sending))) return false;
-  const { entryId } = await scene.succeed(sending);
+  const { entryId } = await scene.world.succeeds(sending);
   const { chat, entries = [] } = scene.pool.viewOn(device) ?? {};
   // [CHAT-3]
   const isWhispered = entries.some((it) => it.id === entryId && 'isInChat' in it);
@@ -155,10 +149,8 @@ async function write(
 }
 
 /** The view does not tell through which pool a chat has whispered. */
-function storingPool({ madePools }: Scene, { name, disk }: Device, label: string): Pool {
-  const keys = [...disk.store.rows].flatMap(([key, row]) =>
-    labelsIn(row).includes(label) ? key : [],
-  );
+function storingPool({ madePools }: Scene, { name, store }: Device, label: string): Pool {
+  const keys = [...store.rows].flatMap(([key, row]) => (labelsIn(row).includes(label) ? key : []));
   const pool = madePools.find(({ id }) => keys.some((key) => key.startsWith(`record2/${id}/`)));
   if (pool === undefined) throw new Error(`${name} has stored ${label} in no pool`);
   return pool;

@@ -1,4 +1,4 @@
-// The mailbox of a run: its faults, and what somebody could open with a copy of all that it has ever held.
+// The mailbox of a run: its faults, and what somebody could open with a copy of all that it has ever stored.
 
 import { toHex } from '@rockpool/protocol';
 import { decoded, SHORT_ID_BYTES, wrappedKeysSchema } from '../../src/mailbox/forms.ts';
@@ -32,8 +32,8 @@ export class WatchedMailbox {
     else mailbox.state = event;
   }
 
-  /** Notes the items that are new. Sealed bytes stay readable in this simulation. */
-  look(): void {
+  /** Encrypted bytes stay readable in this simulation. */
+  readNewItems(): void {
     const { disk, backup } = this.#mailbox;
     for (const { kind, name, data } of [...disk.items, ...backup.disk.items]) {
       if (!['key', 'records', 'file'].includes(kind) || this.#read.has(data)) continue;
@@ -57,8 +57,8 @@ export class WatchedMailbox {
   }
 
   /** The texts under keys that were granted to any id of this disk. */
-  tracesFor({ ids }: Disk): Traces {
-    const shortIds = [...ids].map((id) => id.slice(0, 2 * SHORT_ID_BYTES));
+  tracesFor({ idsOnDisk }: Disk): Traces {
+    const shortIds = [...idsOnDisk].map((id) => id.slice(0, 2 * SHORT_ID_BYTES));
     const keys = [...this.#keys.values()].filter((it) => shortIds.some((id) => it.devices.has(id)));
     const labels = keys.flatMap((key) => [...key.labels]);
     return new Map(labels.map((label) => [label, "a copy of the mailbox's disk"]));
