@@ -25,12 +25,13 @@ const parts = new Map<string, Command>([
   ],
   ['sim:month-apart', ['npm', 'run', 'sim:month', '--', '--seeds', '25', '--mailbox', 'apart']],
   ['sim:month-large', ['npm', 'run', 'sim:month', '--', '--people', '50', '--mailbox', 'none']],
-  ['sim:month-mutants', ['npm', 'run', 'sim:month', '--', '--mutants']],
   [
     'sim:mailbox',
     ['env', 'MAILBOX_SEEDS=1-500', 'node', 'server/test/mailbox/replication.long.test.ts'],
   ],
-  ['mutants', ['npm', 'run', 'mutants']],
+  ...['conditions', 'cluster-tests', 'month'].map(
+    (suite) => [`mutants-${suite}`, ['npm', 'run', 'mutants', '--', suite]] as const,
+  ),
   ['sim:folders', ['env', 'FOLDER_SEEDS=1-200', 'FOLDER_STEPS=300', 'node', FOLDERS]],
   ['sim:folders-pool', ['env', 'FOLDER_SEEDS=1-60', 'FOLDER_STEPS=30', 'node', FOLDERS_POOL]],
   ['fuzz', ['env', 'FUZZ_SCALE=50', 'npm', 'test', '--', '/fuzz.test.ts']],

@@ -10,7 +10,6 @@ import { textOf } from '../testing/exhaustive/names.ts';
 import { copyOf, openCore } from '../testing/exhaustive/opened-core.ts';
 import { LED, startOf, UNTOUCHED } from '../testing/exhaustive/world.ts';
 import { mutantOf } from '../testing/mutants/all-mutants.ts';
-import { editOf } from '../testing/mutants/mutant.ts';
 import { Random } from '../testing/sim/random.ts';
 
 const NOTHING: Bounds = {
@@ -23,7 +22,7 @@ const NOTHING: Bounds = {
   changes: 0,
   writing: 0,
 };
-const createRaft = await openCore('real', (_file, source) => source);
+const createRaft = await openCore();
 const search = (bounds: Partial<Bounds>, isSymmetric = true, create = createRaft) =>
   explore(create, {
     world: UNTOUCHED,
@@ -99,9 +98,12 @@ const MISTAKES: readonly {
 
 for (const { what, file, from, to, bounds, breaks } of MISTAKES) {
   t.test(`the shortest history that violates an invariant is found: ${what}`, async (t) => {
-    const mistaken = await openCore(what, (path, source) =>
-      path === `src/core/${file}` ? source.replace(from, to) : source,
-    );
+    const mistaken = await openCore({
+      id: what,
+      mistake: what,
+      file: `cluster/src/core/${file}`,
+      edits: [[from, to]],
+    });
     const { violation, depth } = search(bounds, true, mistaken);
     t.equal(violation?.invariant, breaks);
     t.equal(violation?.history.length, depth + 1);
@@ -135,7 +137,7 @@ const WITHOUT_RULE: readonly (readonly [id: string, bounds: Partial<Bounds>, bre
 
 for (const [id, bounds, breaks] of WITHOUT_RULE) {
   t.test(`a missing rule of membership changes is detected: ${id}`, async (t) => {
-    const mistaken = await openCore(id, editOf(mutantOf(id)));
+    const mistaken = await openCore(mutantOf(id));
     const { violation, depth } = searchChanges(bounds, 15_000, mistaken);
     t.equal(violation?.invariant, breaks);
     t.equal(violation?.history.length, depth + 1);

@@ -1,8 +1,7 @@
+import { importMutated } from '@rockpool/system/testing';
 import t from 'tap';
 import { type BrokenTransfer, interruptTransfer } from '../testing/interrupted-transfer.ts';
 import { mutantOf } from '../testing/mutants/all-mutants.ts';
-import { editOf } from '../testing/mutants/mutant.ts';
-import { variantUrl } from '../testing/variants/load-variant.ts';
 
 type Breaking = Pick<typeof import('../testing/interrupted-transfer.ts'), 'interruptTransfer'>;
 
@@ -11,8 +10,10 @@ async function interruptTransferWith(
   id: string,
   kind: 'midway' | 'received',
 ): Promise<BrokenTransfer> {
-  const url = variantUrl(id, editOf(mutantOf(id)), 'testing/interrupted-transfer.ts');
-  const mistaken: Breaking = await import(url);
+  const mistaken: Breaking = await importMutated(
+    mutantOf(id),
+    'cluster/testing/interrupted-transfer.ts',
+  );
   return mistaken.interruptTransfer(kind);
 }
 

@@ -1,10 +1,21 @@
-// What the tests of all packages need of the system: waiting, other programs, and the rules of Windows on Linux.
+// What the tests of all packages need of the system: waiting, mutants, other programs, and the rules of Windows on Linux.
 
 import { spawnSync } from 'node:child_process';
 import { existsSync, statSync } from 'node:fs';
 
+export {
+  checkFit,
+  type Edit,
+  importMutated,
+  type Killer,
+  killMutants,
+  type Mutant,
+  putBack,
+  transformOf,
+} from './mutant.ts';
 export { requirePrograms, requireRoot } from './requirements.ts';
 export { turnUntil, until } from './until.ts';
+export { importVariant, ROOT, type Transform } from './variant.ts';
 
 /** Under the rules of Windows, this bit of a file's mode stands for the mark of a download. */
 export const MARK_BIT = 0o1000;

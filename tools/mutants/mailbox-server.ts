@@ -1,6 +1,6 @@
 // [BOX-1] [BOX-2] Who gets a ticket, and what it allows.
 
-import { mutantsOf } from './mutant.ts';
+import { mutantsOf } from './tested-mutant.ts';
 
 const source = (name: string) => `server/src/mailbox/${name}.ts`;
 const test = (name: string) => `server/test/mailbox/${name}.test.ts`;

@@ -1,6 +1,6 @@
 // [BOX-5] to [BOX-20] What a device checks before it trusts a key, encrypts with it, or gives it to somebody.
 
-import { mutantsOf } from './mutant.ts';
+import { mutantsOf } from './tested-mutant.ts';
 
 const source = (name: string) => `clients/core/src/mailbox/${name}.ts`;
 const test = (name: string) => `clients/core/test/features/mailbox/${name}.test.ts`;

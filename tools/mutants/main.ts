@@ -1,43 +1,65 @@
-// `npm run mutants -- [WORDS]`: runs the mutants whose id has one of these words, or all. Exits with 1 if one is not noticed.
+// `npm run mutants -- SUITE [WORDS] [--write]` runs a list of mutants against its killer; see docs/internals/testing.md#mutants.
 
-import { spawnSync } from 'node:child_process';
-import { MUTANTS } from './all-mutants.ts';
-import { type Mutant, ROOT } from './mutant.ts';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { type Killer, killMutants, type Mutant } from '@rockpool/system/testing';
+import { killBySteps } from '../../clients/core/testing/month/mutants/run-mutants.ts';
+import { failingScenarios, killBySimulation } from '../../cluster/testing/mutants/killers.ts';
+import { CLUSTER, CLUSTER_TESTED, CONDITIONS, MONTH } from './all-mutants.ts';
+import { failingTests } from './tested-mutant.ts';
 
-const PRELOAD = new URL('preload.ts', import.meta.url).href;
-const TIMEOUT_MS = 300_000;
-const FAILED = /^ *not ok \d+ - (.*)/m;
+const KILLS = new URL('kills.json', import.meta.url);
 
-function run(test: string, mutant?: Mutant) {
-  const args = [...(mutant ? ['--import', PRELOAD] : []), test];
-  // With and without a mutant, a test must run alike.
-  const seed = { TEST_SEED: '1', TAP: '1', TAP_BAIL: '1', TAP_TIMEOUT: '0' };
-  const env = { ...process.env, ...seed, MUTANT: mutant?.id };
-  const options = { cwd: ROOT, env, encoding: 'utf8', timeout: TIMEOUT_MS } as const;
-  return spawnSync(process.execPath, args, options);
+const [suite = '', ...words] = process.argv.slice(2).filter((arg) => arg !== '--write');
+const isWriting = process.argv.includes('--write');
+
+const SUITES = new Map([
+  ['scenarios', () => run(CLUSTER, async (it) => asRecorded(it, await failingScenarios(it)))],
+  [
+    'simulation',
+    () =>
+      run(
+        CLUSTER.filter((it) => !it.survivesSimulation),
+        killBySimulation,
+      ),
+  ],
+  [
+    'cluster-tests',
+    () => run(CLUSTER_TESTED, async (it) => asRecorded(it, failingTests(it, 'all'))),
+  ],
+  ['conditions', () => run(CONDITIONS, async (it) => failingTests(it, 'first').join())],
+  ['month', () => run(MONTH, killBySteps)],
+]);
+
+async function run<M extends Mutant>(mutants: readonly M[], kill: Killer<M>): Promise<number> {
+  const chosen = mutants.filter(
+    ({ id }) => words.length === 0 || words.some((it) => id.includes(it)),
+  );
+  if (chosen.length === 0) return usage();
+  const failed = await killMutants(chosen, kill, console.log);
+  console.log(`${chosen.length - failed} passed, ${failed} failed`);
+  return failed === 0 ? 0 : 1;
 }
 
-/** A mutant that does not load, or only makes a test hang, is not noticed. */
-function problemOf(mutant: Mutant): string | undefined {
-  const { status, stdout, stderr } = run(mutant.test, mutant);
-  if (status === 0) return `${mutant.test} passes with it`;
-  return FAILED.test(stdout) ? undefined : `no test has failed: ${stderr}`;
-}
-
-const words = process.argv.slice(2);
-const chosen = MUTANTS.filter(
-  ({ id }) => words.length === 0 || words.some((it) => id.includes(it)),
-);
-let failed = 0;
-for (const [test, mutants] of Map.groupBy(chosen, (it) => it.test)) {
-  const passes = run(test).status === 0;
-  for (const mutant of mutants) {
-    const problem = passes ? problemOf(mutant) : `${test} fails without it too`;
-    process.stdout.write(
-      problem ? `FAIL  ${mutant.id}\n      ${problem}\n` : `ok    ${mutant.id}\n`,
-    );
-    if (problem !== undefined) failed++;
+/** Exactly the recorded scenarios or tests must fail, so that none of them loses its effect unnoticed. */
+function asRecorded({ id }: Mutant, failing: readonly string[]): string {
+  const kills: Record<string, readonly string[]> = JSON.parse(readFileSync(KILLS, 'utf8'));
+  const key = `${suite} ${id}`;
+  if (isWriting) {
+    const rows = Object.entries({ ...kills, [key]: failing })
+      .filter(([, names]) => names.length > 0)
+      .map(([key, names]) => `  "${key}": ${JSON.stringify(names)}`);
+    writeFileSync(KILLS, `{\n${rows.join(',\n')}\n}\n`);
+  } else if (failing.join() !== (kills[key] ?? []).join()) {
+    throw new Error(`[${failing}] fail in place of [${kills[key] ?? ''}]; --write records that`);
   }
+  return `fails ${failing.length}`;
 }
-process.stdout.write(`${chosen.length - failed} noticed, ${failed} not\n`);
-process.exitCode = failed > 0 || chosen.length === 0 ? 1 : 0;
+
+function usage(): number {
+  console.error(
+    `usage: npm run mutants -- ${[...SUITES.keys()].join('|')} [WORDS OF IDS] [--write]`,
+  );
+  return 2;
+}
+
+process.exitCode = await (SUITES.get(suite) ?? usage)();

@@ -1,6 +1,6 @@
 // [REC-16] [POOL-15] [CLI-20] Whose word on a removal counts, and what lies beyond the end of a log.
 
-import { mutantsOf } from './mutant.ts';
+import { mutantsOf } from './tested-mutant.ts';
 
 const source = (name: string) => `clients/core/src/pool/removal/${name}.ts`;
 const test = (name: string) => `clients/core/test/pool/${name}.test.ts`;

@@ -1,6 +1,6 @@
 // [STBY-2] [STBY-4] [STBY-5] What keeps acknowledged mail and backups safe. `npm run e2e -- mailbox-chaos` runs the first three too.
 
-import { mutantsOf } from './mutant.ts';
+import { mutantsOf } from './tested-mutant.ts';
 
 const of = (name: string, mistake: string, from: string, to: string) =>
   mutantsOf(

@@ -1,6 +1,6 @@
 // [WEL-3] to [WEL-6] What a device checks before it encrypts to an invite, and what it takes back.
 
-import { mutantsOf } from './mutant.ts';
+import { mutantsOf } from './tested-mutant.ts';
 
 const source = (name: string) => `clients/core/src/features/welcome/${name}.ts`;
 const TEST = 'clients/core/test/features/welcome.test.ts';

@@ -303,8 +303,8 @@ const FOLDER_RULES: readonly FolderRule[] = [
   { path: 'tools/test-bundle.ts', files: ['tools'], packages: ['rolldown'], node: true },
   {
     path: 'tools/mutants',
-    files: ['tools/mutants', 'clients/core/testing/month/mutants/mutant.ts'],
-    packages: [],
+    files: ['tools/mutants', 'clients/core/testing/month/mutants', 'cluster/testing/mutants'],
+    packages: [SYSTEM],
     node: true,
   },
   {

@@ -1,24 +1,41 @@
-// The mutants run only at night, so a change that outdates one must be told here.
+// Most mutants run only at night, so these tests report a change that outdates one.
 
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
+import { checkFit, type Edit, killMutants, ROOT } from '@rockpool/system/testing';
 import t from 'tap';
-import { MUTANTS } from '../mutants/all-mutants.ts';
-import { ROOT } from '../mutants/mutant.ts';
+import { CLUSTER_TESTED, CONDITIONS, MUTANTS } from '../mutants/all-mutants.ts';
 
-t.test('the text of each mutant is in its file exactly once; see tools/mutants/', async (t) => {
-  const fits = (file: string, from: string) =>
-    readFileSync(new URL(file, ROOT), 'utf8').split(from).length === 2;
-  const outdated = MUTANTS.filter(({ file, from, to }) => from === to || !fits(file, from));
+t.test('the text of each mutant is in its file exactly once', async (t) => {
+  for (const mutant of MUTANTS) t.doesNotThrow(() => checkFit(mutant), mutant.id);
+});
+
+t.test('each mutant has an id of its own, and its test file exists', async (t) => {
+  t.equal(new Set(MUTANTS.map(({ id }) => id)).size, MUTANTS.length);
+  const tests = [...CLUSTER_TESTED, ...CONDITIONS].map(({ test }) => test);
   t.strictSame(
-    outdated.map(({ id }) => id),
+    tests.filter((test) => !existsSync(new URL(test, ROOT))),
     [],
   );
 });
 
-t.test('each mutant has an id of its own, and a test file', async (t) => {
-  t.equal(new Set(MUTANTS.map(({ id }) => id)).size, MUTANTS.length);
-  t.strictSame(
-    MUTANTS.filter(({ test }) => !existsSync(new URL(test, ROOT))),
-    [],
+t.test('a mutant fails if it survives, or if its text does not fit', async (t) => {
+  const name = '"name": "rockpool"';
+  const edits: Record<string, Edit> = {
+    killed: [name, ''],
+    survivor: [name, ''],
+    missing: ['not in it', ''],
+    ambiguous: ['rockpool', ''],
+    unchanged: [name, name],
+  };
+  const mutants = Object.entries(edits).map(([id, edit]) => {
+    return { id, mistake: '', file: 'package.json', edits: [edit] };
+  });
+  const lines: string[] = [];
+  const failed = await killMutants(
+    mutants,
+    async ({ id }) => (id === 'survivor' ? Promise.reject(new Error('survives')) : 'a test'),
+    (line) => lines.push(line),
   );
+  t.equal(failed, 4);
+  t.match(lines, [/^ok/, /^FAIL.*survives/s, / 0 times/, / [1-9]\d* times/, /does not change/]);
 });

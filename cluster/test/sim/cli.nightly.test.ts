@@ -1,6 +1,6 @@
 import t from 'tap';
 import { mutantOf } from '../../testing/mutants/all-mutants.ts';
-import { simulationWith } from '../../testing/mutants/mutant-simulation.ts';
+import { simulationWith } from '../../testing/mutants/killers.ts';
 import { runCli } from '../../testing/sim/cli.ts';
 import { FAULT_NAMES } from '../../testing/sim/faults.ts';
 import type { RunTask } from '../../testing/sim/run-seeds.ts';

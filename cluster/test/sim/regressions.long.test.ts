@@ -4,7 +4,7 @@ import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import t from 'tap';
 import { mutantOf } from '../../testing/mutants/all-mutants.ts';
-import { simulationWith } from '../../testing/mutants/mutant-simulation.ts';
+import { simulationWith } from '../../testing/mutants/killers.ts';
 import { runTask, type Task } from '../../testing/sim/run-task.ts';
 
 /**

@@ -59,7 +59,7 @@ export async function runExhaustiveCli(args: string[], print: Print): Promise<nu
   }
   const startedMs = performance.now();
   const seconds = (): string => `${((performance.now() - startedMs) / 1000).toFixed(1)} s`;
-  const createRaft = await openCore('real', (_file, source) => source);
+  const createRaft = await openCore();
   const world = options.bounds.changes > 0 ? LED : UNTOUCHED;
   const { states, statesUnnamed, transitions, depth, isComplete, violation } = explore(createRaft, {
     ...options,

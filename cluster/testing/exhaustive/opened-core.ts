@@ -1,11 +1,11 @@
 // Loads the real core with its private fields made public, so that its objects can be copied and compared as
 // a whole, including fields that are added later. Apart from that only one decision is changed (see below).
 
+import { importVariant, type Mutant, type Transform, transformOf } from '@rockpool/system/testing';
 import { assert } from '../../src/core/assert.ts';
 import type { NodeId } from '../../src/core/entry.ts';
 import type { createRaft } from '../../src/core/raft.ts';
 import type { Raft } from '../../src/core/types.ts';
-import { type Edit, variantUrl } from '../variants/load-variant.ts';
 
 /**
  * Of two nodes that campaign for the same term, the one with the lower id withdraws; the check tries both
@@ -14,19 +14,20 @@ import { type Edit, variantUrl } from '../variants/load-variant.ts';
 const BY_NAME = 'from > state.config.self';
 const BY_CHOICE = 'state.yields';
 
-/** Loads the opened core; `edit` can insert a mistake first. */
-export async function openCore(name: string, edit: Edit): Promise<typeof createRaft> {
-  const open: Edit = (file, source) => {
-    const edited = edit(file, source);
-    if (!file.startsWith('src/core/')) return edited;
+export async function openCore(mutant?: Mutant): Promise<typeof createRaft> {
+  const open: Transform = (file, source) => {
+    const edited = mutant ? transformOf(mutant)(file, source) : source;
+    if (!file.startsWith('cluster/src/core/')) return edited;
     assert(
-      (file === 'src/core/voting.ts') === edited.includes(BY_NAME),
+      (file === 'cluster/src/core/voting.ts') === edited.includes(BY_NAME),
       'voting.ts, and no other file, must compare the names of nodes',
     );
     return edited.replace(/#([a-z]\w*)/gi, '$$$1').replace(BY_NAME, BY_CHOICE);
   };
-  const url = variantUrl(`open-${name}`, open, 'src/core/raft.ts');
-  const core: { createRaft: typeof createRaft } = await import(url);
+  const core: { createRaft: typeof createRaft } = await importVariant(
+    open,
+    'cluster/src/core/raft.ts',
+  );
   return core.createRaft;
 }
 

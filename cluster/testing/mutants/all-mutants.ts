@@ -1,15 +1,14 @@
-// All mutants, in the order of their list.
+// Lists the mutants of the cluster, which are mistakes that real Raft systems have made.
 
 import { COMMIT_AND_LOG } from './commit-and-log.ts';
 import { DURABILITY } from './durability.ts';
 import { FLOW } from './flow.ts';
 import { MEMBERSHIP, WHO_COUNTS } from './membership.ts';
-import type { Mutant } from './mutant.ts';
+import type { ClusterMutant } from './mutant.ts';
 import { READS } from './reads.ts';
 import { VOTES } from './votes.ts';
 
-/** Mistakes that real systems have made. */
-export const MUTANTS: readonly Mutant[] = [
+export const MUTANTS: readonly ClusterMutant[] = [
   ...COMMIT_AND_LOG,
   ...WHO_COUNTS,
   ...VOTES,
@@ -19,7 +18,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...FLOW,
 ];
 
-export function mutantOf(id: unknown): Mutant {
+export function mutantOf(id: string): ClusterMutant {
   const found = MUTANTS.find((mutant) => mutant.id === id);
   if (found === undefined) throw new Error(`unknown mutant: ${id}`);
   return found;

@@ -1,7 +1,7 @@
 // Section D: mistakes that a crash exposes.
 
 import { KEY_KIND } from '../../src/format/store-key.ts';
-import type { Mutant } from './mutant.ts';
+import type { ClusterMutant } from './mutant.ts';
 
 /** Splits one batch into two writes, between which the process may crash. */
 function inTwoParts(isFirst: string): string {
@@ -10,7 +10,7 @@ function inTwoParts(isFirst: string): string {
       await this.#store.write(batch.operations.filter((operation) => !isFirst(operation)));`;
 }
 
-export const DURABILITY: readonly Mutant[] = [
+export const DURABILITY: readonly ClusterMutant[] = [
   {
     id: 'D1',
     mistake: 'term, vote and commit index are stored in one batch, the entries in a later one',
@@ -27,7 +27,7 @@ export const DURABILITY: readonly Mutant[] = [
     id: 'D2a',
     mistake: 'an append is acknowledged before it is durable',
     reportedIn: 'tikv#994, cornerstone#8, dragonboat#201, NATS 2.12.1 (Jepsen)',
-    file: 'core/follower.ts',
+    file: 'cluster/src/core/follower.ts',
     edits: [
       [
         "state.sendOnceDurable({\n    kind: 'appendAccepted',\n    to: from,\n    matchIndex: covered",
@@ -39,7 +39,7 @@ export const DURABILITY: readonly Mutant[] = [
     id: 'D2b',
     mistake: 'votes and acknowledgements are sent before their batch is durable',
     reportedIn: 'tikv#994, NATS 2.12.1 (Jepsen)',
-    file: 'core/raft.ts',
+    file: 'cluster/src/core/raft.ts',
     edits: [['if (waitFor === undefined) sendNow', 'if (waitFor !== 0) sendNow']],
   },
   {
@@ -70,7 +70,7 @@ export const DURABILITY: readonly Mutant[] = [
     id: 'D4',
     mistake: 'a truncation of the log is not stored',
     reportedIn: 'tsoracle#260, keystone#1297',
-    file: 'core/durability.ts',
+    file: 'cluster/src/core/durability.ts',
     edits: [['this.#truncateFrom = Math.min(index, this.#truncateFrom ?? index);', '']],
   },
   {
@@ -91,14 +91,14 @@ export const DURABILITY: readonly Mutant[] = [
     id: 'D6b',
     mistake: 'missing batches at the end of the store are not detected',
     reportedIn: 'leveldb#251, nats PR#7587',
-    file: 'store/log-store.ts',
+    file: 'cluster/src/store/log-store.ts',
     edits: [['last?.requireNotBehind(lastBatch, storeFailure);', '']],
   },
   {
     id: 'D7a',
     mistake: 'followers accept an entry with flipped bits',
     reportedIn: 'NATS 2.12.1 (Jepsen)',
-    file: 'core/follower.ts',
+    file: 'cluster/src/core/follower.ts',
     edits: [
       ["if (entry.checksum !== expected) return 'checksumChain';", 'if (expected < 0) return;'],
     ],
@@ -107,28 +107,28 @@ export const DURABILITY: readonly Mutant[] = [
     id: 'D7b',
     mistake: 'the store is not verified at a start',
     reportedIn: 'NATS 2.12.1 (Jepsen)',
-    file: 'store/log-store.ts',
+    file: 'cluster/src/store/log-store.ts',
     edits: [['await store.verify();', '']],
   },
   {
     id: 'D8',
     mistake: 'the term is stored without the vote',
     reportedIn: 'ROCm/spur PR#635',
-    file: 'driver/log-operations.ts',
+    file: 'cluster/src/driver/log-operations.ts',
     edits: [['encodeHardState(hardState)', 'encodeHardState({ ...hardState, vote: undefined })']],
   },
   {
     id: 'D9a',
     mistake: 'the leader counts its copy before it is durable',
     reportedIn: 'etcd#14370',
-    file: 'core/leader.ts',
+    file: 'cluster/src/core/leader.ts',
     edits: [['const own = state.durability.durableIndex;', 'const own = log.lastIndex;']],
   },
   {
     id: 'D9b',
     mistake: 'entries are applied before they are durable on the node',
     reportedIn: 'etcd#14370',
-    file: 'core/raft.ts',
+    file: 'cluster/src/core/raft.ts',
     edits: [
       [
         'const to = Math.min(commit, durability.durableIndex);',
@@ -140,7 +140,7 @@ export const DURABILITY: readonly Mutant[] = [
     id: 'D10',
     mistake: 'the applied index is stored before the rows',
     reportedIn: 'etcd#13766, etcd#14685, etcd#17780',
-    file: 'driver/group-member.ts',
+    file: 'cluster/src/driver/group-member.ts',
     edits: [
       ['const page = await applyCommands(entries, this.#apply);', ''],
       [
@@ -155,14 +155,14 @@ export const DURABILITY: readonly Mutant[] = [
     id: 'D11',
     mistake: 'an older snapshot replaces a newer one',
     reportedIn: 'etcd#18055',
-    file: 'core/installing.ts',
+    file: 'cluster/src/core/installing.ts',
     edits: [['base.index <= state.commit || isInLog', 'isInLog']],
   },
   {
     id: 'D12a',
     mistake: 'a snapshot replaces the log in one batch, and the rows in a later one',
     reportedIn: 'clickhouse/NuRaft#185, etcd#5518',
-    file: 'store/log-store.ts',
+    file: 'cluster/src/store/log-store.ts',
     edits: [
       [
         "this.#writer.stage([...operations, record], 'urgent', () => {",
@@ -178,14 +178,14 @@ export const DURABILITY: readonly Mutant[] = [
     id: 'D12b',
     mistake: 'rows of an interrupted snapshot remain in the next one',
     reportedIn: 'clickhouse/NuRaft#185',
-    file: 'driver/snapshot-receiver.ts',
+    file: 'cluster/src/driver/snapshot-receiver.ts',
     edits: [['await this.#ports.clear();', '']],
   },
   {
     id: 'D13a',
     mistake: 'a node that returns with an old disk is accepted',
     reportedIn: 'matrixone#25029, nexus PR#3939, openraft PR#2002, redisraft#2',
-    file: 'peer/peer-store-states.ts',
+    file: 'cluster/src/peer/peer-store-states.ts',
     edits: [
       [
         'if (known !== undefined && hasLostData(claim, known)) {',
@@ -197,14 +197,14 @@ export const DURABILITY: readonly Mutant[] = [
     id: 'D13b',
     mistake: 'an old disk is accepted once it has written as many batches as it had lost',
     reportedIn: 'this repository: cluster/test/peer-port.programs.test.ts',
-    file: 'peer/peer-store-states.ts',
+    file: 'cluster/src/peer/peer-store-states.ts',
     edits: [['return claim.bootBatch <= known.batch;', 'return claim.batch <= known.batch;']],
   },
   {
     id: 'D14',
     mistake: 'a leader whose disk hangs does not step down',
     reportedIn: 'hashicorp/raft#503, consul#22064, tarantool PR#9606',
-    file: 'core/state.ts',
+    file: 'cluster/src/core/state.ts',
     edits: [
       [
         'return this.durability.stalledTicks(this.nowTick) >= this.config.electionTicks;',
@@ -221,7 +221,7 @@ export const DURABILITY: readonly Mutant[] = [
     mistake:
       'the acknowledgement of a write counts for entries that have replaced the written ones',
     reportedIn: 'etcd-io/raft, async_storage_writes_append_aba_race',
-    file: 'core/durability.ts',
+    file: 'cluster/src/core/durability.ts',
     edits: [
       [
         'for (const batch of this.#inFlight) batch.durableTo = Math.min(batch.durableTo, index - 1);',
@@ -233,7 +233,7 @@ export const DURABILITY: readonly Mutant[] = [
     id: 'D16',
     mistake: 'the log is compacted beyond the applied index',
     reportedIn: 'cockroach#2815, cockroach PR#131063',
-    file: 'core/rules.ts',
+    file: 'cluster/src/core/rules.ts',
     edits: [
       [
         'isOverMax ? applied : Math.min(applied, neededFrom)',

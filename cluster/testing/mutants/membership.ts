@@ -1,13 +1,13 @@
 // Section E, and A7: mistakes in membership changes and in who counts for a quorum.
 
-import type { Mutant } from './mutant.ts';
+import type { ClusterMutant } from './mutant.ts';
 
-export const WHO_COUNTS: readonly Mutant[] = [
+export const WHO_COUNTS: readonly ClusterMutant[] = [
   {
     id: 'A7a',
     mistake: 'learners count in quorums',
     reportedIn: 'camunda#57387, octo-im PR#43',
-    file: 'core/rules.ts',
+    file: 'cluster/src/core/rules.ts',
     edits: [
       [
         'outgoing.length === 0 ? [voters] : [voters, outgoing]',
@@ -19,7 +19,7 @@ export const WHO_COUNTS: readonly Mutant[] = [
     id: 'A7b',
     mistake: 'in a joint configuration only the new voters decide',
     reportedIn: 'openraft d882e743, openraft a10d9906',
-    file: 'core/rules.ts',
+    file: 'cluster/src/core/rules.ts',
     edits: [
       [
         'outgoing.length === 0 ? [voters] : [voters, outgoing]',
@@ -29,12 +29,12 @@ export const WHO_COUNTS: readonly Mutant[] = [
   },
 ];
 
-export const MEMBERSHIP: readonly Mutant[] = [
+export const MEMBERSHIP: readonly ClusterMutant[] = [
   {
     id: 'E1',
     mistake: 'a leader changes voters before it has committed an entry of its term',
     reportedIn: 'raft-dev 2015, copycat#23, braft#182, openraft PR#2051',
-    file: 'core/rules.ts',
+    file: 'cluster/src/core/rules.ts',
     edits: [
       [
         'mayReconfigure(commitTerm: number, leaderTerm: number): boolean {\n  return commitTerm === leaderTerm;',
@@ -46,7 +46,7 @@ export const MEMBERSHIP: readonly Mutant[] = [
     id: 'E2',
     mistake: 'a configuration is in force only once it is committed',
     reportedIn: 'etcd#7625, etcd#12359, etcd-io/raft#456',
-    file: 'core/state.ts',
+    file: 'cluster/src/core/state.ts',
     edits: [
       ['return this.log.configuration.configuration;', 'return this.committedConfiguration;'],
     ],
@@ -55,7 +55,7 @@ export const MEMBERSHIP: readonly Mutant[] = [
     id: 'E3',
     mistake: 'a change begins before the previous one is committed',
     reportedIn: 'redpanda PR#17675',
-    file: 'core/rules.ts',
+    file: 'cluster/src/core/rules.ts',
     edits: [
       ['return index <= commit && !isJoint(configuration);', 'return !isJoint(configuration);'],
     ],
@@ -64,7 +64,7 @@ export const MEMBERSHIP: readonly Mutant[] = [
     id: 'E4',
     mistake: 'only the leader that began a joint configuration ends it',
     reportedIn: 'etcd#12136, etcd#11281',
-    file: 'core/reconfiguring.ts',
+    file: 'cluster/src/core/reconfiguring.ts',
     edits: [
       [
         'if (!isJoint(configuration) || !mayLeaveJoint(position)) return;',
@@ -76,28 +76,28 @@ export const MEMBERSHIP: readonly Mutant[] = [
     id: 'E5',
     mistake: 'a joint configuration ends before it is committed',
     reportedIn: 'camunda#60086',
-    file: 'core/rules.ts',
+    file: 'cluster/src/core/rules.ts',
     edits: [['return index <= commit;', 'return true;']],
   },
   {
     id: 'E6',
     mistake: 'a change begins although too few of the new voters answer',
     reportedIn: 'raft-rs#192, camunda#57386',
-    file: 'core/rules.ts',
+    file: 'cluster/src/core/rules.ts',
     edits: [['return liveVoters >= quorum;', 'return true;']],
   },
   {
     id: 'E7',
     mistake: 'a configuration stays in force after its entry was truncated',
     reportedIn: 'camunda#57393, canonical/raft#250, NuRaft PR#67',
-    file: 'core/rules.ts',
+    file: 'cluster/src/core/rules.ts',
     edits: [['return configurationIndex <= lastIndex;', 'return true;']],
   },
   {
     id: 'E8',
     mistake: 'a node that is being removed does not campaign, although no other node can win',
     reportedIn: 'cowsql/raft#150, openraft#2091, etcd#10563',
-    file: 'core/rules.ts',
+    file: 'cluster/src/core/rules.ts',
     edits: [
       [
         'isVoter(newest, self) || isVoter(committed, self)',
@@ -109,7 +109,7 @@ export const MEMBERSHIP: readonly Mutant[] = [
     id: 'E9a',
     mistake: 'a learner campaigns',
     reportedIn: 'redpanda PR#8495',
-    file: 'core/rules.ts',
+    file: 'cluster/src/core/rules.ts',
     edits: [
       [
         'isVoter(newest, self) || isVoter(committed, self)',
@@ -121,7 +121,7 @@ export const MEMBERSHIP: readonly Mutant[] = [
     id: 'E9b',
     mistake: 'a node that does not know that it is a voter refuses to vote',
     reportedIn: 'etcd PR#10998',
-    file: 'core/voting.ts',
+    file: 'cluster/src/core/voting.ts',
     edits: [
       [
         'const granted = isCurrent && isVoteFree(state, from);',
@@ -133,7 +133,7 @@ export const MEMBERSHIP: readonly Mutant[] = [
     id: 'E10',
     mistake: 'a learner becomes a voter before it has the log',
     reportedIn: 'EastGuard PR#150',
-    file: 'core/rules.ts',
+    file: 'cluster/src/core/rules.ts',
     edits: [
       [
         'isLive && isReplicating && lastIndex - matchIndex <= inflightAppendsMax',
@@ -145,7 +145,7 @@ export const MEMBERSHIP: readonly Mutant[] = [
     id: 'E11a',
     mistake: 'a removed node does not learn that its removal is committed',
     reportedIn: 'etcd#10563',
-    file: 'core/state.ts',
+    file: 'cluster/src/core/state.ts',
     edits: [
       [
         '[...membersOf(this.configuration), ...membersOf(this.committedConfiguration)]',
@@ -157,7 +157,7 @@ export const MEMBERSHIP: readonly Mutant[] = [
     id: 'E11b',
     mistake: 'a leader that is removed never steps down',
     reportedIn: 'etcd#10563, hashicorp/raft#524',
-    file: 'core/rules.ts',
+    file: 'cluster/src/core/rules.ts',
     edits: [
       [
         'index <= commit && !isVoter(configuration, self)',
@@ -170,7 +170,7 @@ export const MEMBERSHIP: readonly Mutant[] = [
     mistake:
       'a node that is removed while offline never learns it, and continues to lead its groups',
     reportedIn: 'this repository: cluster/test/placement.test.ts',
-    file: 'driver/reconciler.ts',
+    file: 'cluster/src/driver/reconciler.ts',
     edits: [
       [
         'group === META_GROUP && this.#isInOtherGroup(node)',
@@ -182,27 +182,28 @@ export const MEMBERSHIP: readonly Mutant[] = [
     id: 'E13',
     mistake: 'the configuration of a snapshot is ignored',
     reportedIn: 'openraft 447dc11c, openraft dba24036',
-    file: 'core/log.ts',
+    file: 'cluster/src/core/log.ts',
     edits: [['this.#base = base;\n    this.#configurations = [base];', 'this.#base = base;']],
   },
   {
     id: 'E15',
     mistake: 'the configuration at an index is the previous one',
     reportedIn: 'openraft#424',
-    file: 'core/log.ts',
+    file: 'cluster/src/core/log.ts',
     edits: [['placed && placed.index <= index', 'placed && placed.index < index']],
   },
   {
     id: 'E17',
     mistake: 'five machines have only three voters',
     reportedIn: 'this repository: cluster/test/five-voters.long.test.ts',
-    file: 'driver/placement.ts',
+    file: 'cluster/src/driver/placement.ts',
     edits: [
       [
         'if (target !== MORE_VOTERS) return false;',
         'if (target !== MORE_VOTERS || VOTERS > 0) return false;',
       ],
     ],
-    tests: ['five-voters.long.test.ts'],
+    test: 'cluster/test/five-voters.long.test.ts',
+    survivesSimulation: true,
   },
 ];

@@ -1,20 +1,20 @@
 // Section B: mistakes in elections.
 
-import type { Mutant } from './mutant.ts';
+import type { ClusterMutant } from './mutant.ts';
 
-export const VOTES: readonly Mutant[] = [
+export const VOTES: readonly ClusterMutant[] = [
   {
     id: 'B1',
     mistake: 'a message of a lower term is not answered',
     reportedIn: 'etcd#8243, canonical/raft#279',
-    file: 'core/raft.ts',
+    file: 'cluster/src/core/raft.ts',
     edits: [['answerLowerTerm(state, message);\n      return;', 'return;']],
   },
   {
     id: 'B3',
     mistake: "a refused pre-vote does not raise the candidate's term",
     reportedIn: 'openraft#1796',
-    file: 'core/raft.ts',
+    file: 'cluster/src/core/raft.ts',
     edits: [
       [
         "if (!message.granted) state.becomeFollower(message.term, undefined, 'higherTerm');",
@@ -26,7 +26,7 @@ export const VOTES: readonly Mutant[] = [
     id: 'B4',
     mistake: 'a candidate still follows its old leader',
     reportedIn: 'etcd PR#8334, raft-rs PR#84',
-    file: 'core/candidate.ts',
+    file: 'cluster/src/core/candidate.ts',
     edits: [
       [
         "state.setRole(role, 'electionTimeout');\n  state.setLeader(undefined);",
@@ -38,7 +38,7 @@ export const VOTES: readonly Mutant[] = [
     id: 'B5',
     mistake: 'a leader without answers from a quorum does not step down',
     reportedIn: 'openraft#2080',
-    file: 'core/leader.ts',
+    file: 'cluster/src/core/leader.ts',
     edits: [
       ['if (!isHeardByQuorum(state, role)) {', 'if (isHeardByQuorum(state, role) === undefined) {'],
     ],
@@ -47,7 +47,7 @@ export const VOTES: readonly Mutant[] = [
     id: 'B6',
     mistake: 'voters answer candidates although they hear a leader',
     reportedIn: 'hashicorp/raft#524, logcabin#56, canonical/raft PR#137',
-    file: 'core/state.ts',
+    file: 'cluster/src/core/state.ts',
     edits: [
       [
         'return this.leader !== undefined && this.electionElapsed < this.config.electionTicks;',
@@ -59,7 +59,7 @@ export const VOTES: readonly Mutant[] = [
     id: 'B7',
     mistake: 'a node campaigns at its start without waiting for the election timeout',
     reportedIn: 'etcd#9333',
-    file: 'core/state.ts',
+    file: 'cluster/src/core/state.ts',
     edits: [
       [
         'electionElapsed = 0;\n  electionTimeoutTicks',
@@ -71,7 +71,7 @@ export const VOTES: readonly Mutant[] = [
     id: 'B8',
     mistake: 'a heartbeat of a lower term keeps a node from campaigning',
     reportedIn: 'butane PR#32, nebula PR#2419',
-    file: 'core/raft.ts',
+    file: 'cluster/src/core/raft.ts',
     edits: [
       [
         "state.send({ kind: 'heartbeatReply', to, round: message.round });",
@@ -83,7 +83,7 @@ export const VOTES: readonly Mutant[] = [
     id: 'B9',
     mistake: 'a candidate does not count its own vote',
     reportedIn: 'openraft 86e2ccd0',
-    file: 'core/candidate.ts',
+    file: 'cluster/src/core/candidate.ts',
     edits: [
       ['if (state.durability.isVoteDurable(term, self)) countVote', 'if (term < 0) countVote'],
     ],
@@ -92,7 +92,7 @@ export const VOTES: readonly Mutant[] = [
     id: 'B10a',
     mistake: 'the vote is not stored',
     reportedIn: 'camunda#1068',
-    file: 'core/durability.ts',
+    file: 'cluster/src/core/durability.ts',
     edits: [
       [
         'hardState: hasNewVote || commit !== handed.commit ? hardState : undefined',
@@ -104,21 +104,21 @@ export const VOTES: readonly Mutant[] = [
     id: 'B10b',
     mistake: 'a vote is sent before it is stored',
     reportedIn: 'camunda#1068',
-    file: 'core/voting.ts',
+    file: 'cluster/src/core/voting.ts',
     edits: [["state.sendOnceDurable({ kind: 'voteReply'", "state.send({ kind: 'voteReply'"]],
   },
   {
     id: 'B10c',
     mistake: 'a voter grants every request',
     reportedIn: 'camunda#1068',
-    file: 'core/rules.ts',
+    file: 'cluster/src/core/rules.ts',
     edits: [['return vote === undefined || vote === candidate;', 'return true;']],
   },
   {
     id: 'B11',
     mistake: 'after a start a node waits far too long before it campaigns',
     reportedIn: 'openraft 228077a6',
-    file: 'core/state.ts',
+    file: 'cluster/src/core/state.ts',
     edits: [
       [
         'config.seed);\n    this.electionTimeoutTicks = this.#timeouts.draw();',
@@ -130,30 +130,31 @@ export const VOTES: readonly Mutant[] = [
     id: 'B12',
     mistake: 'all nodes have the same election timeout, and no candidate yields in a tie',
     reportedIn: 'thesis 3.4',
-    file: 'core/election-timeout.ts',
+    file: 'cluster/src/core/election-timeout.ts',
     edits: [
       [
         'return this.#electionTicks + (this.#advance() % this.#electionTicks);',
         'return this.#electionTicks + (this.#advance() % 1);',
       ],
+      [
+        'if (isTie && from > state.config.self)',
+        "if (isTie && from < '')",
+        'cluster/src/core/voting.ts',
+      ],
     ],
-    also: {
-      file: 'core/voting.ts',
-      edits: [['if (isTie && from > state.config.self)', "if (isTie && from < '')"]],
-    },
-    tests: ['core/election.test.ts'],
+    test: 'cluster/test/core/election.test.ts',
   },
   {
     id: 'B13',
     mistake: 'a node campaigns without a pre-vote',
     reportedIn: 'thesis 9.6, cockroach#18151',
-    file: 'core/follower.ts',
+    file: 'cluster/src/core/follower.ts',
     edits: [
       [
         'if (!state.isDiskStalled()) campaign(state);',
         'if (!state.isDiskStalled()) campaignAtOnce(state);',
       ],
     ],
-    tests: ['core/election.test.ts'],
+    test: 'cluster/test/core/election.test.ts',
   },
 ];

@@ -1,9 +1,8 @@
 // `npm run sim`: the deterministic simulation of the cluster, on all CPU cores. With --exhaustive it checks
-// every history of a small cluster; with --mutants it runs both with mistakes in the code.
+// every history of a small cluster.
 
 import { availableParallelism } from 'node:os';
 import { runExhaustiveCli } from '../exhaustive/cli.ts';
-import { runMutantsCli } from '../mutants/cli.ts';
 import { parseCommand, runCli } from './cli.ts';
 import { WorkerPool } from './worker-pool.ts';
 
@@ -19,10 +18,6 @@ async function runSeedsOnAllCores(): Promise<number> {
   }
 }
 
-function run(): number | Promise<number> {
-  if (args[0] === '--exhaustive') return runExhaustiveCli(args.slice(1), print);
-  if (args[0] === '--mutants') return runMutantsCli(args.slice(1), print);
-  return runSeedsOnAllCores();
-}
-
-process.exitCode = await run();
+process.exitCode = await (args[0] === '--exhaustive'
+  ? runExhaustiveCli(args.slice(1), print)
+  : runSeedsOnAllCores());

@@ -1,32 +1,25 @@
-// `--mutants`: plays the steps of each mutant with and without its fault. A process can load the engine only in one form.
+// Plays the steps of a mutant with and without it.
 
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
+import { killMutants } from '@rockpool/system/testing';
 import { PROPERTIES } from '../model/violation.ts';
-import { replay } from '../month.ts';
-import { parsePlan } from '../steps.ts';
-import type { Mutant } from './mutant.ts';
+import type { MonthMutant } from './mutant.ts';
 
 const MAIN = join(import.meta.dirname, '..', 'main.ts');
 
-/** Resolves with the number of mutants that did not give the expected result. */
-export async function runMutants(mutants: readonly Mutant[], print: (line: string) => void) {
-  let failed = 0;
-  for (const mutant of mutants) {
-    const problem = await problemOf(mutant);
-    print(`${problem === undefined ? 'ok  ' : 'FAIL'}  ${mutant.id}: ${mutant.mistake}`);
-    if (problem === undefined) continue;
-    print(problem);
-    failed++;
-  }
-  return failed;
+export async function killBySteps({ id, seed, steps, violates }: MonthMutant): Promise<string> {
+  const play = (...args: string[]) =>
+    spawnSync(process.execPath, [MAIN, '--seed', `${seed}`, '--steps', steps, ...args], {
+      encoding: 'utf8',
+    });
+  const sound = play();
+  if (sound.status !== 0)
+    throw new Error(`its steps fail without it too:\n${sound.stdout}${sound.stderr}`);
+  const { stdout, stderr } = play('--mutant', id);
+  if (stdout.includes(PROPERTIES[violates])) return `violates "${violates}"`;
+  throw new Error(`its steps do not violate "${violates}":\n${stdout}${stderr}`);
 }
 
-async function problemOf({ id, seed, steps, violates }: Mutant): Promise<string | undefined> {
-  const { violation } = await replay(seed, parsePlan(steps));
-  if (violation !== undefined) return `Its steps fail without the fault: ${violation.message}`;
-  const args = [MAIN, '--mutant', id, '--seed', `${seed}`, '--steps', steps];
-  const { stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });
-  if (stdout.includes(PROPERTIES[violates])) return undefined;
-  return `The fault does not violate "${violates}":\n${stdout}${stderr}`;
-}
+export const runMutants = (mutants: readonly MonthMutant[], print: (line: string) => void) =>
+  killMutants(mutants, killBySteps, print);
