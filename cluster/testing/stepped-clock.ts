@@ -3,21 +3,15 @@
 
 import { setImmediate as turn } from 'node:timers/promises';
 import type { Cancel } from '@rockpool/storage';
+import { EventQueue } from '@rockpool/system/testing';
 import type { Clock } from '../src/driver/clock.ts';
 
 /** Turns of the event loop per step: enough for a message, its write and its answer. */
 const TURNS = 6;
 
-interface Timer {
-  dueMs: number;
-  readonly everyMs: number | undefined;
-  readonly run: () => void;
-}
-
 export class SteppedClock implements Clock {
   readonly #stepMs: number;
-  readonly #timers = new Set<Timer>();
-  #elapsedMs = 0;
+  readonly #queue = new EventQueue();
   #isRunning = false;
 
   constructor(stepMs: number) {
@@ -25,17 +19,22 @@ export class SteppedClock implements Clock {
   }
 
   nowMs(): number {
-    return 1_000_000 + this.#elapsedMs;
+    return 1_000_000 + this.#queue.nowMs;
   }
 
   monotonicMs(): number {
-    return this.#elapsedMs;
+    return this.#queue.nowMs;
   }
 
-  readonly after = (delayMs: number, run: () => void): Cancel => this.#add(delayMs, undefined, run);
+  readonly after = (delayMs: number, run: () => void): Cancel => this.#queue.after(delayMs, run);
 
   every(intervalMs: number, run: () => void): Cancel {
-    return this.#add(intervalMs, intervalMs, run);
+    const repeat = () => {
+      cancel = this.after(intervalMs, repeat);
+      run();
+    };
+    let cancel = this.after(intervalMs, repeat);
+    return () => cancel();
   }
 
   soon(run: () => void): void {
@@ -47,24 +46,13 @@ export class SteppedClock implements Clock {
     this.#isRunning = true;
     while (this.#isRunning) {
       for (let turns = 0; turns < TURNS; turns += 1) await turn();
-      this.#elapsedMs += this.#stepMs;
-      for (const timer of [...this.#timers]) {
-        if (timer.dueMs > this.#elapsedMs || !this.#timers.has(timer)) continue;
-        if (timer.everyMs === undefined) this.#timers.delete(timer);
-        else timer.dueMs += timer.everyMs;
-        timer.run();
-      }
+      this.#queue.jump(this.#stepMs);
+      this.#queue.runDue();
       stepped();
     }
   }
 
   stop(): void {
     this.#isRunning = false;
-  }
-
-  #add(delayMs: number, everyMs: number | undefined, run: () => void): Cancel {
-    const timer = { dueMs: this.#elapsedMs + delayMs, everyMs, run };
-    this.#timers.add(timer);
-    return () => this.#timers.delete(timer);
   }
 }

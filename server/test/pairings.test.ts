@@ -1,4 +1,5 @@
 import { decodeServerFrame, PAIRING_LIFE_MS, type ServerFrame, toHex } from '@rockpool/protocol';
+import { EventQueue } from '@rockpool/system/testing';
 import t from 'tap';
 import { decodeNodeMessage, type PairingMessage } from '../src/node-messages/node-messages.ts';
 import {
@@ -33,8 +34,7 @@ class Socket {
 
 /** Connects several nodes. Messages arrive immediately, and tests control the clock. */
 class PairingNetwork {
-  nowMs = 0;
-  readonly #timers = new Set<{ atMs: number; run: () => void }>();
+  readonly #queue = new EventQueue();
   readonly nodes = new Map<string, Pairings>();
   readonly connected = new Set<string>();
   readonly sent: PairingMessage[] = [];
@@ -58,12 +58,8 @@ class PairingNetwork {
         this.#random += 1;
         return Uint8Array.from({ length }, (_, i) => Math.floor(this.#random / 32 ** i));
       },
-      nowMs: () => this.nowMs,
-      after: (delayMs, run) => {
-        const timer = { atMs: this.nowMs + delayMs, run };
-        this.#timers.add(timer);
-        return () => void this.#timers.delete(timer);
-      },
+      nowMs: () => this.#queue.nowMs,
+      after: (delayMs, run) => this.#queue.after(delayMs, run),
     });
     this.nodes.set(id, pairings);
     this.connected.add(id);
@@ -71,16 +67,12 @@ class PairingNetwork {
   }
 
   pass(ms: number): void {
-    this.nowMs += ms;
-    for (const timer of [...this.#timers]) {
-      if (timer.atMs > this.nowMs) continue;
-      this.#timers.delete(timer);
-      timer.run();
-    }
+    this.#queue.jump(ms);
+    this.#queue.runDue();
   }
 
   get timers(): number {
-    return this.#timers.size;
+    return this.#queue.size;
   }
 }
 

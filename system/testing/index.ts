@@ -1,8 +1,10 @@
-// What the tests of all packages need of the system: waiting, mutants, other programs, and the rules of Windows on Linux.
+// What the tests of all packages need of the system: waiting, virtual time, mutants, other programs, and the rules of
+// Windows on Linux.
 
 import { spawnSync } from 'node:child_process';
 import { existsSync, statSync } from 'node:fs';
 
+export { EventQueue } from './event-queue.ts';
 export {
   checkFit,
   type Edit,

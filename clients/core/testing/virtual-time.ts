@@ -1,13 +1,8 @@
 // Virtual time for tests. It stands still while real work (crypto, stores, deliveries) is pending, and then
 // jumps to the next timer. So tests never sleep, and do not time out on slow machines.
 
+import { EventQueue } from '@rockpool/system/testing';
 import type { Clock } from '../src/base/ports.ts';
-
-interface Timer {
-  readonly atMs: number;
-  readonly order: number;
-  readonly run: () => void;
-}
 
 const IDLE_TURNS = 3;
 const START_MS = 1_790_000_000_000;
@@ -18,21 +13,17 @@ function isUsingFiles(): boolean {
 }
 
 export class VirtualTime implements Clock {
-  #nowMs = START_MS;
-  #order = 0;
+  readonly #queue = new EventQueue(START_MS);
   #busy = 0;
   /** Resolves when no work is pending any more. */
   #idle = Promise.withResolvers<void>();
-  readonly #timers = new Set<Timer>();
 
   nowMs(): number {
-    return this.#nowMs;
+    return this.#queue.nowMs;
   }
 
   after(delayMs: number, run: () => void): () => void {
-    const timer = { atMs: this.#nowMs + Math.max(0, delayMs), order: this.#order++, run };
-    this.#timers.add(timer);
-    return () => this.#timers.delete(timer);
+    return this.#queue.after(Math.max(0, delayMs), run);
   }
 
   /** Stops time until the promise settles. */
@@ -59,26 +50,27 @@ export class VirtualTime implements Clock {
 
   /** Runs until the condition is true. Throws after `limitMs` of virtual time. */
   async until(description: string, condition: () => boolean, limitMs = 120_000): Promise<void> {
-    const endMs = this.#nowMs + limitMs;
+    const endMs = this.#queue.nowMs + limitMs;
     while (!condition()) {
       await this.#settle();
       if (condition()) return;
-      if (this.#nowMs >= endMs) throw new Error(`timed out while waiting until ${description}`);
-      this.#next(endMs);
+      if (this.#queue.nowMs >= endMs)
+        throw new Error(`timed out while waiting until ${description}`);
+      this.#queue.runNext(endMs);
     }
   }
 
   /** The machine slept: everything that became due runs afterwards. */
   jump(ms: number): void {
-    this.#nowMs += ms;
+    this.#queue.jump(ms);
   }
 
   /** Advances time, and runs everything that becomes due. */
   async pass(ms: number): Promise<void> {
-    const endMs = this.#nowMs + ms;
-    while (this.#nowMs < endMs) {
+    const endMs = this.#queue.nowMs + ms;
+    while (this.#queue.nowMs < endMs) {
       await this.#settle();
-      this.#next(endMs);
+      this.#queue.runNext(endMs);
     }
     await this.#settle();
   }
@@ -101,23 +93,5 @@ export class VirtualTime implements Clock {
       await this.#idle.promise;
       idle = -1;
     }
-  }
-
-  #next(endMs: number): void {
-    let due: Timer | undefined;
-    for (const timer of this.#timers) {
-      const sooner =
-        due === undefined ||
-        timer.atMs < due.atMs ||
-        (timer.atMs === due.atMs && timer.order < due.order);
-      if (sooner) due = timer;
-    }
-    if (due === undefined || due.atMs > endMs) {
-      this.#nowMs = endMs;
-      return;
-    }
-    this.#nowMs = Math.max(this.#nowMs, due.atMs);
-    this.#timers.delete(due);
-    due.run();
   }
 }

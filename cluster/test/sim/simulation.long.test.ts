@@ -1,7 +1,5 @@
-import fc from 'fast-check';
 import t from 'tap';
 import { runSimulation } from '../../testing/index.ts';
-import { EventQueue } from '../../testing/sim/event-queue.ts';
 import { runSeeds } from '../../testing/sim/run-seeds.ts';
 
 t.test('twelve seeds of the core satisfy every property', async (t) => {
@@ -29,23 +27,4 @@ t.test('the same seed gives the same trace, another seed another', async (t) => 
   const hashes = [2, 2, 3].map((seed) => run(seed).traceHash);
   t.equal(hashes[0], hashes[1]);
   t.not(hashes[0], hashes[2]);
-});
-
-t.test('virtual time runs events in the order of time, then of scheduling', async (t) => {
-  t.doesNotThrow(() =>
-    fc.assert(
-      fc.property(fc.array(fc.nat(20), { maxLength: 50 }), (delays) => {
-        const queue = new EventQueue();
-        const ran: { atMs: number; order: number }[] = [];
-        for (const [order, delay] of delays.entries()) {
-          queue.after(delay, () => ran.push({ atMs: queue.nowMs, order }));
-        }
-        while (queue.runNext(100));
-        const sorted = delays
-          .map((atMs, order) => ({ atMs, order }))
-          .sort((x, y) => x.atMs - y.atMs || x.order - y.order);
-        return JSON.stringify(ran) === JSON.stringify(sorted) && queue.nowMs === 100;
-      }),
-    ),
-  );
 });

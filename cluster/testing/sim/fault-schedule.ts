@@ -2,7 +2,7 @@
 // numbers, so that one can be omitted without changing the others. This makes it possible to minimise a
 // failure.
 
-import type { EventQueue } from './event-queue.ts';
+import type { EventQueue } from '@rockpool/system/testing';
 import type { Random } from './random.ts';
 import type { Disturbance } from './swarm.ts';
 

@@ -1,7 +1,7 @@
 // Injects faults at the rates of the swarm: crashes, power failures, pauses and clock jumps; also an operator
 // who transfers leadership. Links are in link-nemesis.ts, members in membership-nemesis.ts.
 
-import type { EventQueue } from './event-queue.ts';
+import type { EventQueue } from '@rockpool/system/testing';
 import { type LinkDeps, LinkNemesis } from './link-nemesis.ts';
 import { MembershipNemesis } from './membership-nemesis.ts';
 import type { SimProcess } from './process.ts';

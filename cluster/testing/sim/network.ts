@@ -1,9 +1,9 @@
 // Messages between simulated processes: lost, delayed, duplicated, reordered, replayed much later, damaged,
 // held back, or cut off in one or both directions.
 
+import type { EventQueue } from '@rockpool/system/testing';
 import type { NodeId } from '../../src/core/entry.ts';
 import type { CoverageCounter } from './coverage.ts';
-import type { EventQueue } from './event-queue.ts';
 import { PastMessages } from './past-messages.ts';
 import type { SimMessage } from './process.ts';
 import type { Random } from './random.ts';

@@ -1,6 +1,7 @@
 // One simulated process: a minimal driver around the real core. The process exists as long as its disk; each
 // crash ends one instance of the core, and each start creates another.
 
+import type { EventQueue } from '@rockpool/system/testing';
 import type { ConfigurationChange } from '../../src/core/configuration.ts';
 import type { Entry, NodeId } from '../../src/core/entry.ts';
 import type { PeerMessage, Snapshot } from '../../src/core/messages.ts';
@@ -19,7 +20,6 @@ import type {
 import { chainChecksum } from './chain-checksum.ts';
 import type { CoverageCounter } from './coverage.ts';
 import { SimDisk, type SimState } from './disk.ts';
-import type { EventQueue } from './event-queue.ts';
 import type { Random } from './random.ts';
 import type { Swarm } from './swarm.ts';
 import { check } from './violation.ts';

@@ -1,6 +1,7 @@
 // One seed is one run: a cluster of simulated processes in virtual time. In the first phase faults occur and
 // safety is checked after every step; in the second phase the faults end and the cluster must work again.
 
+import { EventQueue } from '@rockpool/system/testing';
 import { EMPTY_CONFIGURATION, isMember } from '../../src/core/configuration.ts';
 import type { Entry, NodeId } from '../../src/core/entry.ts';
 import type { ConfirmedRead } from '../../src/core/types.ts';
@@ -9,7 +10,6 @@ import { Clients } from './clients.ts';
 import { ConductChecker } from './conduct-checker.ts';
 import { type Coverage, CoverageCounter } from './coverage.ts';
 import { firstState } from './disk.ts';
-import { EventQueue } from './event-queue.ts';
 import { FaultSchedule, type InjectedFault, type LeftOut } from './fault-schedule.ts';
 import { LastFault } from './last-fault.ts';
 import { MembershipChecker } from './membership-checker.ts';

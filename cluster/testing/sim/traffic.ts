@@ -1,9 +1,9 @@
 // Generates the requests of a run in alternating busy and idle phases. In idle phases there are hardly any
 // requests, so that the cluster depends on its timers.
 
+import type { EventQueue } from '@rockpool/system/testing';
 import type { Clients } from './clients.ts';
 import type { CoverageCounter } from './coverage.ts';
-import type { EventQueue } from './event-queue.ts';
 import type { SimProcess } from './process.ts';
 import type { Random } from './random.ts';
 import type { Readers } from './readers.ts';

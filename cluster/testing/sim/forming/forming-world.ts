@@ -1,5 +1,6 @@
 // Machines that run the real code of forming in virtual time. Their disks and their network are models, and so is the cluster.
 
+import { EventQueue } from '@rockpool/system/testing';
 import type { Answer, Survey } from '../../../src/forming/decisions.ts';
 import { EmptyNode, type FormingPorts } from '../../../src/forming/empty-node.ts';
 import { answerAsMember } from '../../../src/forming/member-answers.ts';
@@ -7,7 +8,6 @@ import { type FormRequest, failureOf } from '../../../src/forming/messages.ts';
 import { type FormingResult, permitForming } from '../../../src/forming/permission.ts';
 import type { InitNode } from '../../../src/options.ts';
 import type { ClusterView, NewNode } from '../../../src/ports.ts';
-import { EventQueue } from '../event-queue.ts';
 import type { Random } from '../random.ts';
 import { check } from '../violation.ts';
 import { ModelCluster } from './model-cluster.ts';

@@ -1,5 +1,6 @@
 // Whole nodes with 17 groups in virtual time, without random faults: a test itself starts, stops and cuts them.
 
+import { EventQueue } from '@rockpool/system/testing';
 import { EMPTY_CONFIGURATION } from '../../../src/core/configuration.ts';
 import { DATA_VERSION } from '../../../src/format/identity.ts';
 import { FIRST_CLUSTER_VERSION } from '../../../src/meta/meta-records.ts';
@@ -9,7 +10,6 @@ import { storeRows } from '../../../src/node/store-rows.ts';
 import type { Place } from '../../../src/ports.ts';
 import { LogStore } from '../../../src/store/log-store.ts';
 import { CoverageCounter } from '../coverage.ts';
-import { EventQueue } from '../event-queue.ts';
 import { Random } from '../random.ts';
 import { openModel } from './cluster-version-model.ts';
 import { DiskFaults } from './disk-faults.ts';

@@ -1,7 +1,7 @@
 // The current faults and delays of a simulated machine's disk. They outlive processes.
 
+import type { EventQueue } from '@rockpool/system/testing';
 import type { CoverageCounter } from '../coverage.ts';
-import type { EventQueue } from '../event-queue.ts';
 import type { Random } from '../random.ts';
 import type { ProcessLoop } from './process-loop.ts';
 import type { StackSwarm } from './stack-swarm.ts';

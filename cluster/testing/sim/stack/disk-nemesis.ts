@@ -2,9 +2,9 @@
 // their data, nothing is lost and the service continues. In some seeds every disk may be damaged; then nodes
 // must refuse to start, and all answers must still be correct.
 
+import type { EventQueue } from '@rockpool/system/testing';
 import { KEY_KIND } from '../../../src/format/store-key.ts';
 import type { CoverageCounter } from '../coverage.ts';
-import type { EventQueue } from '../event-queue.ts';
 import type { FaultSchedule } from '../fault-schedule.ts';
 import type { Random } from '../random.ts';
 import type { Backup } from './cluster-version-model.ts';

@@ -2,8 +2,8 @@
 // through it one at a time, late if the process is paused, and never after its death.
 
 import type { Cancel } from '@rockpool/storage';
+import type { EventQueue } from '@rockpool/system/testing';
 import type { Clock } from '../../../src/driver/clock.ts';
-import type { EventQueue } from '../event-queue.ts';
 
 /** The limit of inputs that wait for a paused process, like the buffers of a kernel. */
 const BACKLOG_MAX = 5_000;

@@ -2,6 +2,7 @@
 // database.
 
 import { LastBatch } from '@rockpool/storage';
+import type { EventQueue } from '@rockpool/system/testing';
 import type { Driver } from '../../../src/driver/driver.ts';
 import type { MemberNode } from '../../../src/meta/meta-records.ts';
 import type { MetaState } from '../../../src/meta/meta-state.ts';
@@ -13,7 +14,6 @@ import type { ClusterLogger } from '../../../src/options.ts';
 import { PeerTransport } from '../../../src/peer/peer-transport.ts';
 import type { ApplyContext, Place, StateMachine } from '../../../src/ports.ts';
 import type { CoverageCounter } from '../coverage.ts';
-import type { EventQueue } from '../event-queue.ts';
 import type { Random } from '../random.ts';
 import { ClusterVersionModel } from './cluster-version-model.ts';
 import type { DiskFaults } from './disk-faults.ts';

@@ -2,8 +2,8 @@
 // any two steps of an operation.
 
 import type { Cursor, KeyRange, KeyValue, KeyValueStore, WriteOperation } from '@rockpool/storage';
+import type { EventQueue } from '@rockpool/system/testing';
 import { KEY_KIND } from '../../../src/format/store-key.ts';
-import type { EventQueue } from '../event-queue.ts';
 import type { Random } from '../random.ts';
 import { check } from '../violation.ts';
 import { type ClusterVersionModel, flipABit, openModel } from './cluster-version-model.ts';

@@ -1,12 +1,12 @@
 // Takes backups at random nodes while faults occur. A backup may fail. One that succeeds must have, in all groups,
 // exactly the entries that were committed at one instant while it was taken.
 
+import type { EventQueue } from '@rockpool/system/testing';
 import { readBackup } from '../../../src/backup/read-backup.ts';
 import type { ClusterNode } from '../../../src/node/cluster-node.ts';
 import { NodeError } from '../../../src/node-error.ts';
 import { ClusterError } from '../../../src/ports.ts';
 import type { CoverageCounter } from '../coverage.ts';
-import type { EventQueue } from '../event-queue.ts';
 import type { Random } from '../random.ts';
 import { check } from '../violation.ts';
 import type { SimMachine } from './sim-machine.ts';

@@ -1,13 +1,13 @@
 // Clients of the simulation with whole nodes. Each performs one operation at a time through the public
 // interface of any node and records the answer; an operation without an answer may have taken effect or not.
 
+import type { EventQueue } from '@rockpool/system/testing';
 import type { ClusterNode } from '../../../src/node/cluster-node.ts';
 import { ClusterError } from '../../../src/ports.ts';
 import { decodeFound, putCommand, swapCommand } from '../../key-value/kv-command.ts';
 import { checkHistory } from '../../linearizability/check-history.ts';
 import type { Call, Operation } from '../../linearizability/operation.ts';
 import type { CoverageCounter } from '../coverage.ts';
-import type { EventQueue } from '../event-queue.ts';
 import type { Random } from '../random.ts';
 import { check } from '../violation.ts';
 import type { SimMachine } from './sim-machine.ts';

@@ -1,11 +1,11 @@
 // Injects faults into the network and the processes of the simulation with whole nodes. Disk faults are in
 // disk-nemesis.ts.
 
+import type { EventQueue } from '@rockpool/system/testing';
 import type { SnapshotChunk } from '../../../src/format/snapshot-payload.ts';
 import { KEY_KIND } from '../../../src/format/store-key.ts';
 import { FIRST_CLUSTER_VERSION } from '../../../src/meta/meta-records.ts';
 import type { CoverageCounter } from '../coverage.ts';
-import type { EventQueue } from '../event-queue.ts';
 import type { FaultSchedule } from '../fault-schedule.ts';
 import type { Random } from '../random.ts';
 import type { RequiredStackKind } from '../required-faults.ts';

@@ -1,10 +1,10 @@
 // The network between simulated machines: listeners, cut or blocked links, and delays. TLS connections cannot
 // lose, duplicate or replay single messages; the simulation of the core in sim/ covers those faults.
 
+import type { EventQueue } from '@rockpool/system/testing';
 import type { FrameKind, PeerFrame } from '../../../src/format/peer-frame.ts';
 import { encodePeerFrame } from '../../../src/format/peer-frame.ts';
 import type { CoverageCounter } from '../coverage.ts';
-import type { EventQueue } from '../event-queue.ts';
 import type { Random } from '../random.ts';
 import { flipABit } from './cluster-version-model.ts';
 import { Connection, type IncomingEnd, type OutgoingEnd } from './connection.ts';

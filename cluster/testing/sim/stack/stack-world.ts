@@ -2,6 +2,7 @@
 // run between events in the order of their creation, so the same seed gives the same run.
 
 import type { Operation } from '@rockpool/storage';
+import { EventQueue } from '@rockpool/system/testing';
 import { DATA_VERSION } from '../../../src/format/identity.ts';
 import { FRAME_KIND, type FrameKind } from '../../../src/format/peer-frame.ts';
 import { decodeSnapshotChunk } from '../../../src/format/snapshot-payload.ts';
@@ -11,7 +12,6 @@ import { voterTargetRow } from '../../../src/meta/voter-target.ts';
 import { firstRows } from '../../../src/node/init-cluster.ts';
 import { LogStore } from '../../../src/store/log-store.ts';
 import { CoverageCounter } from '../coverage.ts';
-import { EventQueue } from '../event-queue.ts';
 import { FaultSchedule } from '../fault-schedule.ts';
 import { Random } from '../random.ts';
 import { IN_EVERY_STACK, REQUIRED_TRIES_MAX } from '../required-faults.ts';

@@ -1,44 +1,33 @@
 // Virtual time for processes that can be paused and killed.
 
+import { EventQueue } from '@rockpool/system/testing';
 import type { Clock } from '../../../src/mailbox/standby/clock.ts';
 
-interface Event {
-  readonly atMs: number;
-  readonly process: Process | undefined;
-  run: (() => void) | undefined;
-}
-
 export class Time {
-  nowMs = 0;
-  /** The latest first. Events of the same time keep their order. */
-  readonly #events: Event[] = [];
+  readonly queue = new EventQueue();
+  /** Only an event from outside the processes can end `pass` early. */
+  #wasOutside = false;
 
-  add(event: Event): void {
-    const place = this.#events.findLastIndex(({ atMs }) => atMs > event.atMs) + 1;
-    this.#events.splice(place, 0, event);
+  get nowMs(): number {
+    return this.queue.nowMs;
   }
 
   after(ms: number, run: () => void): void {
-    this.add({ atMs: this.nowMs + ms, process: undefined, run });
+    this.queue.after(ms, () => {
+      this.#wasOutside = true;
+      run();
+    });
   }
 
   /** Stops early once the condition holds, and resolves to whether it does. */
   async pass(ms: number, isDone = () => false): Promise<boolean> {
     const endMs = this.nowMs + ms;
-    await new Promise(setImmediate);
-    while ((this.#events.at(-1)?.atMs ?? Infinity) <= endMs) {
-      const event = this.#events.pop()!;
-      const { atMs, process, run } = event;
-      this.nowMs = atMs;
-      if (run === undefined || process?.isDead) continue;
-      if (process?.held) process.held.push(event);
-      else {
-        run();
-        await new Promise(setImmediate);
-        if (process === undefined && isDone()) return true;
-      }
-    }
-    this.nowMs = endMs;
+    do {
+      await new Promise(setImmediate);
+      const mayEnd = this.#wasOutside;
+      this.#wasOutside = false;
+      if (mayEnd && isDone()) return true;
+    } while (this.queue.runNext(endMs));
     return isDone();
   }
 }
@@ -46,7 +35,7 @@ export class Time {
 export class Process implements Clock {
   isDead = false;
   /** While it is paused: what has become due. */
-  held: Event[] | undefined;
+  held: (() => void)[] | undefined;
   readonly #time: Time;
   readonly #dateOffsetMs: number;
 
@@ -63,14 +52,16 @@ export class Process implements Clock {
   readonly dateMs = () => Math.floor(this.#dateOffsetMs + this.#time.nowMs);
 
   after(ms: number, run: () => void): () => void {
-    const event: Event = {
-      atMs: this.#time.nowMs + ms,
-      process: this,
-      run: () => event.run && run(),
+    let isCancelled = false;
+    const fire = () => {
+      if (isCancelled || this.isDead) return;
+      if (this.held) this.held.push(fire);
+      else run();
     };
-    this.#time.add(event);
+    const cancel = this.#time.queue.after(ms, fire);
     return () => {
-      event.run = undefined;
+      isCancelled = true;
+      cancel();
     };
   }
 
@@ -85,6 +76,6 @@ export class Process implements Clock {
   resume(): void {
     const due = this.held ?? [];
     this.held = undefined;
-    for (const event of due) this.after(0, () => event.run?.());
+    for (const fire of due) this.after(0, fire);
   }
 }
