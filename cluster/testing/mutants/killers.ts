@@ -2,15 +2,19 @@
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { Worker } from 'node:worker_threads';
 import { importMutated, type Mutant } from '@rockpool/system/testing';
 import type { RunTask } from '../sim/run-seeds.ts';
-import { runTask, STACK_EVERY, worldOf } from '../sim/run-task.ts';
+import { runTask, STACK_EVERY, type Task, worldOf } from '../sim/run-task.ts';
 
 const SCENARIOS = join(import.meta.dirname, '..', '..', 'test', 'scenarios');
+const WORKER = join(import.meta.dirname, 'search-worker.ts');
 /** Each search begins at one of these seeds. They are so far apart that searches never overlap. */
 const FIRST_SEEDS = [1, 1_000_001, 2_000_001, 3_000_001, 4_000_001];
 const MAJORITY = 3;
 const SEEDS_MAX = 2_000;
+/** No seed needs nearly this long, even on a busy machine. */
+const RUN_LIMIT_MS = 300_000;
 
 /** The scenarios and most seeds run only the core, where other mutants change nothing. */
 const isInCore = ({ file }: Mutant) => file.startsWith('cluster/src/core/');
@@ -51,17 +55,30 @@ export async function killBySimulation(mutant: Mutant): Promise<string> {
   throw new Error(`only ${kills.length} searches of ${SEEDS_MAX} seeds have found it`);
 }
 
-/** Describes the first seed that fails with the mutant, if any. That seed must pass without it. */
+/**
+ * Describes the first seed that fails with the mutant, if any. That seed must pass without it. The search has its own thread,
+ * because a mutant may also cause a crash or an endless loop.
+ */
 export async function searchSeeds(mutant: Mutant, firstSeed: number, seeds: number) {
-  const runMutated = await simulationWith(mutant);
-  for (let seed = firstSeed; seed < firstSeed + seeds; seed += 1) {
-    const task = { world: worldOf(seed, STACK_EVERY), seed };
-    if (task.world === 'core' && !isInCore(mutant)) continue;
-    const failure = await runMutated(task).then(({ violation }) => violation?.property, String);
-    if (failure === undefined) continue;
-    const { violation } = await runTask(task);
-    if (violation) throw new Error(`seed ${seed} fails without it too: ${violation.message}`);
-    return `${failure} in seed ${seed}`;
-  }
-  return undefined;
+  const tasks = Array.from({ length: seeds }, (_, at) => firstSeed + at)
+    .map((seed) => ({ world: worldOf(seed, STACK_EVERY), seed }))
+    .filter(({ world }) => world !== 'core' || isInCore(mutant));
+  const worker = new Worker(WORKER, { workerData: { mutant, tasks } });
+  const timer = setTimeout(() => worker.terminate(), RUN_LIMIT_MS);
+  let task: Task | undefined;
+  let failure = 'the run did not end';
+  worker.on('message', (started: Task) => {
+    task = started;
+    timer.refresh();
+  });
+  worker.on('error', ({ message }: Error) => {
+    failure = message;
+  });
+  const exitCode = await new Promise((resolve) => worker.on('exit', resolve));
+  clearTimeout(timer);
+  if (exitCode === 0) return undefined;
+  if (task === undefined) throw new Error(`it does not load: ${failure}`);
+  const { violation } = await runTask(task);
+  if (violation) throw new Error(`seed ${task.seed} fails without it too: ${violation.message}`);
+  return `${failure} in seed ${task.seed}`;
 }
