@@ -68,5 +68,5 @@ export function isTypeScript(path: string): boolean {
 
 /** Whether only tests and benchmarks use the file. */
 export function isTestCode(path: string): boolean {
-  return /(^|\/)(test|testing)\//.test(path) || /^(bench|e2e)\//.test(path);
+  return /(^|\/)(test|testing)\//.test(path) || /^(bench|e2e|tools\/mutants)\//.test(path);
 }
