@@ -164,14 +164,16 @@ export const MAILBOX_MUTANTS = [
       'Math.min(before, 2 ** 30)',
     ],
     ['a key is for late members too', 'Math.min(before, head[0] + 1)', 'head[0] + 1'],
+  ]),
+  ...mutantsOf(source('key-wrapper'), test('keys'), [
     [
       "a key is granted without reading the recipients' chains",
-      'await this.chains.read(this.#withoutWrappedKey(key).map(({ user }) => user));',
+      'await this.#deps.keys.chains.read(this.#withoutWrappedKey(key).map(({ user }) => user));',
       '',
     ],
     [
       'a grant is sent after a pause has begun',
-      '    this.#checkAllowed();\n    const allowed',
+      '    this.#deps.checkAllowed();\n    const allowed',
       '    const allowed',
     ],
     ['a grant is sent to a device that has just ended', 'allowed.has(toHex(device))', 'true'],
