@@ -12,7 +12,7 @@ import { readAlwaysOn } from '../../cli/src/always-on-options.ts';
 import { serviceOf } from '../../cli/src/service/services.ts';
 import { stateOf } from '../../cli/src/service/unit-file.ts';
 import { begunSchema } from '../../clients/core/src/features/shared-folders/backup/backup-sender.ts';
-import { BEGUN_ROW } from '../../clients/core/src/features/shared-folders/backup/stored-folder.ts';
+import { UPLOAD_STATE_KEY } from '../../clients/core/src/features/shared-folders/backup/stored-folder.ts';
 import { unpackBundle } from '../../clients/core/src/features/shared-folders/bundle-file.ts';
 import { sharedSecrets } from '../../clients/core/src/features/welcome/shared-secrets.ts';
 import { loadUnread } from '../../clients/core/src/pool/unread/stored-unread.ts';
@@ -442,8 +442,8 @@ for (const [commit, forms] of rare.rareSamples()) {
       const listing = eve.rockpool.listFolder(eve.pool.id, folder?.id ?? '', { count: 9 });
       t.has((await eve.succeeds(listing)).rows, [{ path: 'kept', size: 1 }]);
       const rows = await new Rows(eve.device.store, 'folder').list(HEAD_ROWS);
-      const [, head] = rows.find(([key]) => key !== BEGUN_ROW) ?? [];
-      const begun = new Map(rows).get(BEGUN_ROW) ?? Uint8Array.of();
+      const [, head] = rows.find(([key]) => key !== UPLOAD_STATE_KEY) ?? [];
+      const begun = new Map(rows).get(UPLOAD_STATE_KEY) ?? Uint8Array.of();
       t.has(decodeCbor(begun, begunSchema, begun.length), { ok: true, value: { head } });
       const read = async (offset: number, length: number) =>
         head?.subarray(offset, offset + length) ?? Uint8Array.of();

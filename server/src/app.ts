@@ -52,7 +52,7 @@ import { listenMetrics, type MetricsListener } from './observability/metrics-lis
 import { logWhenReady } from './observability/ready-log.ts';
 import { stunStatus } from './observability/stun-status.ts';
 import { openCluster } from './open-cluster.ts';
-import { keepServedHost } from './passkey-hosts.ts';
+import { storeServedHost } from './passkey-hosts.ts';
 import { notifyRoute } from './push/notify-route.ts';
 import { PushSecret } from './push/push-secret.ts';
 import { createSignaling, type Signaling } from './signaling/create-signaling.ts';
@@ -166,7 +166,7 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     const node = await startServices(deps, closers, options);
     closers.push(watch.start((err) => app.log.warn({ err }, 'the services could not be checked')));
     closers.push(logWhenReady(cluster, app.log, options.onReady).stop);
-    await keepServedHost(config).catch((err) => {
+    await storeServedHost(config).catch((err) => {
       app.log.warn({ err }, 'the host name of the passkeys could not be noted');
     });
     return node;

@@ -9,16 +9,16 @@ const JUMP_MIN_MS = 10_000;
 
 type ClockStatus = Pick<ClusterStatus, 'clockAheadMs'>;
 
-interface Watched {
+interface ClockSource {
   status(): ClockStatus | Promise<ClockStatus>;
   readonly nodes?: { peers(): readonly unknown[] };
 }
 
 export class ClusterClock {
-  readonly #cluster: Watched;
+  readonly #cluster: ClockSource;
   #baseMs = Date.now() - performance.now();
 
-  constructor(cluster: Watched) {
+  constructor(cluster: ClockSource) {
     this.#cluster = cluster;
   }
 

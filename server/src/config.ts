@@ -11,7 +11,7 @@ import { VARIABLES, type VariableName } from './config-variables.ts';
 import { type FormingConfig, readFormingSettings } from './forming-settings.ts';
 import { readHostName } from './host-name.ts';
 import {
-  type InstallersPlace,
+  type InstallersLocation,
   installersOfCompose,
   parseInstallers,
 } from './installers-setting.ts';
@@ -22,7 +22,7 @@ import {
   Problem,
   parseAddress,
   parseAddresses,
-  parseAnnounced,
+  parseAnnouncedAddress,
   parseBackupKey,
   parseDataDir,
   parseFormerHosts,
@@ -113,7 +113,7 @@ export interface Config {
   readonly trustedProxies: readonly string[];
   readonly webDir: string;
   /** By default the node serves the installers that came with this installation. */
-  readonly installers?: InstallersPlace;
+  readonly installers?: InstallersLocation;
   readonly logLevel: LogLevel;
   readonly logFormat: LogFormat;
 }
@@ -156,7 +156,7 @@ export function readConfig(env: Environment, file: unknown): ConfigResult {
   const httpPort = read('ROCKPOOL_HTTP_PORT', parsePort);
   const peerAddress = read('ROCKPOOL_PEER_ADDRESS', parseAddress);
   const peerPort = read('ROCKPOOL_PEER_PORT', parsePort);
-  const announced = read('ROCKPOOL_PEER_ANNOUNCE', parseAnnounced);
+  const announced = read('ROCKPOOL_PEER_ANNOUNCE', parseAnnouncedAddress);
   const peers = read('ROCKPOOL_PEERS', parsePeers);
   const machine = read('ROCKPOOL_MACHINE', parsePlaceName);
   const zone = read('ROCKPOOL_ZONE', parsePlaceName);

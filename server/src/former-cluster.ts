@@ -13,7 +13,7 @@ import { gatherSettings, readSettingsFile } from './settings.ts';
 
 const BACKUP_BEGINNING = /^(RPBACKUP|age-encryption\.org)/;
 const BEGINNING_BYTES = 32;
-const DRAFT = /\.[0-9a-f]{12}$/;
+const TEMPORARY_SUFFIX = /\.[0-9a-f]{12}$/;
 
 /**
  * If there are signs of an existing cluster, returns a message that says why none should be created in `data`, and what
@@ -54,7 +54,7 @@ export async function formerClusterSign(
 export async function newestBackupIn(folder: string): Promise<string | undefined> {
   const found: { readonly path: string; readonly timeMs: number }[] = [];
   for (const entry of await readdir(folder, { withFileTypes: true })) {
-    if (!entry.isFile() || DRAFT.test(entry.name)) continue;
+    if (!entry.isFile() || TEMPORARY_SUFFIX.test(entry.name)) continue;
     const path = join(folder, entry.name);
     const beginning = await text(createReadStream(path, { end: BEGINNING_BYTES }));
     if (BACKUP_BEGINNING.test(beginning)) found.push({ path, timeMs: (await stat(path)).mtimeMs });

@@ -7,10 +7,10 @@ import { normalise } from './settings.ts';
 import { isInCompose } from './turn/compose-services.ts';
 
 /** An `address` is a URL that ends with a slash, and may contain `{version}`. */
-export type InstallersPlace = { readonly folder: string } | { readonly address: string };
+export type InstallersLocation = { readonly folder: string } | { readonly address: string };
 
 /** A relative path is refused, because a URL without its https:// would be mistaken for a relative path. */
-export function parseInstallers(text: string): InstallersPlace | undefined | Problem {
+export function parseInstallers(text: string): InstallersLocation | undefined | Problem {
   if (text === '') return undefined;
   if (isAbsolute(text)) return { folder: text };
   // Every client learns the URL, so the URL must not contain a password.

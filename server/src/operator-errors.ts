@@ -48,7 +48,9 @@ export const OPERATOR_ERRORS = {
   CLI_INIT_NOT_NEW: entry('Backups or other directories show that there has been a cluster here.'),
   CLI_CANNOT_TELL: entry('The command could not find out whether it is safe to go on.'),
   CLI_INIT_NOT_FIRST: entry('Other machines may have a cluster under this host name.'),
-  CLI_JOIN_OTHER_CLUSTER: entry('The token belongs to another cluster than the one at this host name.'),
+  CLI_JOIN_OTHER_CLUSTER: entry(
+    'The token belongs to another cluster than the one at this host name.',
+  ),
   CLI_JOIN_OTHER_NODE: entry('The data directory holds a node that did not join with this token.'),
   CLI_HOST_CHANGED: entry('No passkey would work under the new host name.'),
   CLI_MAJORITY_NEEDED: entry('Without this node the cluster would refuse changes.'),

@@ -13,7 +13,7 @@ import { adminsRow, userStateRow } from './directory/rows.ts';
 
 const SERVED_HOST_FILE = 'passkey-host';
 
-export async function keepServedHost({ dataDir, rpId }: Config): Promise<void> {
+export async function storeServedHost({ dataDir, rpId }: Config): Promise<void> {
   if ((await servedHost(dataDir)) !== rpId) await writeFile(join(dataDir, SERVED_HOST_FILE), rpId);
 }
 

@@ -9,7 +9,7 @@ export const MOZILLA_AND_APPLE = [
   'https://*.push.apple.com',
 ];
 /** These are the push services of Google (for Chrome and other builds of Chromium), Mozilla, Apple and Microsoft. */
-const KNOWN = [
+const KNOWN_PUSH_SERVICES = [
   'https://fcm.googleapis.com',
   'https://jmt17.google.com',
   ...MOZILLA_AND_APPLE,
@@ -39,7 +39,7 @@ export function readPushSettings(read: ReadSetting) {
 export function parsePushServices(text: string): readonly string[] | Problem {
   if (text.toLowerCase() === 'none') return [];
   const origins = splitList(text.toLowerCase()).flatMap((item) =>
-    item === 'known' ? KNOWN : [originOf(item)],
+    item === 'known' ? KNOWN_PUSH_SERVICES : [originOf(item)],
   );
   const valid = origins.filter((origin) => origin !== undefined);
   const isValid = (origin: string) => /^\w+:\/\/(\*\.[^*.]+\.)?[^*]+$/.test(origin);

@@ -131,7 +131,7 @@ export function parseYesNo(text: string): boolean | Problem {
 }
 
 /** Parses the address that is announced to peers. An empty text is valid, and keeps the current address. */
-export function parseAnnounced(text: string): string | Problem {
+export function parseAnnouncedAddress(text: string): string | Problem {
   return text === '' || parseHostAndPort(text) !== undefined
     ? text
     : new Problem('must be HOST:PORT, with a port up to 65535');

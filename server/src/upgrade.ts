@@ -9,7 +9,7 @@ const CHECK_MS = 1_000;
 /** After this time the cluster version is raised without waiting any longer for the backup. */
 const BACKUP_WAIT_MS = 30_000;
 /** A node without a backup folder waits this long, so that the nodes with such a folder can make the backup. */
-const OTHERS_WAIT_MS = 3 * CHECK_MS;
+const WAIT_FOR_PEER_BACKUP_MS = 3 * CHECK_MS;
 
 export interface UpgradeDeps {
   readonly cluster: Pick<Cluster, 'status' | 'raiseClusterVersion'>;
@@ -70,7 +70,7 @@ export class Upgrade {
     const wait = (ms: number) => sleep(ms, undefined, { ref: false });
     const writing = backups.writeBeforeRise();
     if (writing !== undefined) await Promise.race([writing, wait(backupWaitMs)]);
-    else if (hasPeers) await wait(OTHERS_WAIT_MS);
+    else if (hasPeers) await wait(WAIT_FOR_PEER_BACKUP_MS);
   }
 }
 

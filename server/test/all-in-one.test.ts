@@ -23,7 +23,7 @@ import { readOwnCertificate, watchOwnCertificate } from '../src/launcher/own-cer
 import { openReverseProxy, type ReverseProxyOptions } from '../src/launcher/reverse-proxy.ts';
 import { securePort } from '../src/launcher/secure-port.ts';
 import { OtherMachines } from '../src/neighbours/other-machines.ts';
-import { frameBody, OpenRequests } from '../src/neighbours/proxied-requests.ts';
+import { OpenRequests, setBodyFramingHeaders } from '../src/neighbours/proxied-requests.ts';
 import { openRelayAccess, relaySecretOf } from '../src/turn/relay-access.ts';
 import { addressLines, findRelayAddress } from '../src/turn/relay-address.ts';
 import { certificateOf } from './kit/certificates.ts';
@@ -234,7 +234,7 @@ t.test('an HTTP/2 body without a length stays the body of its request', async (t
   const echo = createHttpServer(async (request, response) => response.end(await text(request)));
   const target = `http://127.0.0.1:${await listen(t, echo)}`;
   const proxy = createHttp2Server((request, response) => {
-    frameBody(request);
+    setBodyFramingHeaders(request);
     void new ProxyServer<typeof request, typeof response>().web(request, response, { target });
   });
   const session = connectHttp2(`http://127.0.0.1:${await listen(t, proxy)}`);

@@ -14,7 +14,7 @@ import { TokenBucket } from '../src/limits/token-bucket.ts';
 import type { Pairings } from '../src/pairing/pairings.ts';
 import type { SignalingHub } from '../src/signaling/signaling-hub.ts';
 import { readClientFrame } from '../src/ws/frame-reader.ts';
-import { ANONYMOUS_LIFE_MS, Gateway, HEARTBEAT_MS, SWEEP_MS } from '../src/ws/gateway.ts';
+import { AUTH_TIMEOUT_MS, Gateway, HEARTBEAT_MS, SWEEP_MS } from '../src/ws/gateway.ts';
 import type { GatewayContext } from '../src/ws/handlers/gateway-context.ts';
 import { createRoute } from '../src/ws/router.ts';
 import {
@@ -319,7 +319,7 @@ t.test('[GW-7] sockets without a device or without a pong are closed', (t) => {
   gate.sweep();
   t.equal(shown.terminated, false);
   t.equal(silent.terminated, true, 'nothing came since the last ping');
-  clock.nowMs = ANONYMOUS_LIFE_MS + 1;
+  clock.nowMs = AUTH_TIMEOUT_MS + 1;
   gate.sweep();
   t.same(silent.closes, [[1008, 'AUTH_REQUIRED']]);
   t.same(shown.closes, []);
@@ -371,7 +371,7 @@ t.test('[GW-7] a new device that waits under its code has a longer time limit', 
   const socket = new FakeSocket();
   const ours = gate.accept(socket, 'o', 'a');
   waiting.add(ours);
-  clock.nowMs = ANONYMOUS_LIFE_MS + 1;
+  clock.nowMs = AUTH_TIMEOUT_MS + 1;
   gate.sweep();
   t.same(socket.closes, []);
   gate.close(ours);

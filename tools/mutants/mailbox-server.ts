@@ -43,7 +43,7 @@ export const MAILBOX_SERVER_MUTANTS = [
       'row.reader !== (stream ?? same[0])?.reader',
       'false',
     ],
-    ['a whispered file is listed for all', ' && existsFor(viewer, stream),', ','],
-    ['a whispered file is read by all', ' || !existsFor(viewer, stream)', ''],
+    ['a whispered file is listed for all', ' && isVisibleTo(viewer, stream),', ','],
+    ['a whispered file is read by all', ' || !isVisibleTo(viewer, stream)', ''],
   ]),
 ];

@@ -145,7 +145,7 @@ export const MAILBOX_MUTANTS = [
     ],
     ['the last check ignores a pause', 'void {\n    this.#checkAllowed();', 'void {'],
     ['the last check ignores a new ending', '!this.rules.excludesAllEnded(statement))', 'false)'],
-    ['an old key seals', 'nowMs < statement.ms + KEY_ENCRYPTS_MS', 'true'],
+    ['an old key seals', 'nowMs < statement.ms + KEY_ROTATION_MS', 'true'],
     ['a key that an ended device has is chosen', 'this.rules.excludesAllEnded(statement) &&', ''],
     ['a key for other members is chosen', 'this.rules.hasSameAudience(statement, before)', 'true'],
     [
@@ -316,7 +316,7 @@ export const MAILBOX_MUTANTS = [
   ...mutantsOf(source('removals'), test('authority'), [
     [
       'what was not listed at a removal is kept unasked',
-      'listed.has(toHex(stateOf(stream)))',
+      'listed.has(toHex(streamFingerprint(stream)))',
       'true',
     ],
     [

@@ -182,8 +182,8 @@ export const REMOVAL_MUTANTS = [
   ...mutantsOf(source('removal-exchange'), test('suspensions'), [
     [
       'a device is told only after the pool has begun to send',
-      '    this.#tell(peer, listener);\n    const handlers = connect();',
-      '    const handlers = connect();\n    this.#tell(peer, listener);',
+      '    this.#sendNewRemovals(peer, listener);\n    const handlers = connect();',
+      '    const handlers = connect();\n    this.#sendNewRemovals(peer, listener);',
     ],
     ['frames pass while a removal is verified', '        waiting = [];\n', ''],
     ['frames pass after a removal that cannot be judged', 'if (!isKnown) return peer.close();', ''],

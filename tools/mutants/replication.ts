@@ -23,7 +23,12 @@ export const REPLICATION_MUTANTS = [
     'other.term - one.term || byHolding || other.index - one.index || b.copiedMs - a.copiedMs',
     'one.index - other.index',
   ),
-  ...of('roster', 'nobody waits for the only copy', 'isBest ? DOUBT_MS : awayMs', 'DOUBT_MS'),
+  ...of(
+    'roster',
+    'nobody waits for the only copy',
+    'isBest ? FAILOVER_WAIT_MS : awayMs',
+    'FAILOVER_WAIT_MS',
+  ),
   ...of(
     'feed',
     'a damaged mailbox disowns its standbys',
@@ -39,7 +44,7 @@ export const REPLICATION_MUTANTS = [
   ...mutantsOf('server/src/mailbox/store.ts', 'server/test/mailbox/standby.test.ts', [
     ['dropped mail is handed over', 'this.#drops.mayEnd(item)', 'false'],
   ]),
-  ...of('feed', 'one copy is not announced', '    this.#losses += 1;\n', ''),
+  ...of('feed', 'one copy is not announced', '    this.#syncLosses += 1;\n', ''),
   ...of(
     'backup-copy',
     'erased objects stay',

@@ -9,7 +9,7 @@ import type { AlwaysOnUpdate } from './features/always-on/always-on-update.ts';
 import { failed } from './features/always-on/api.ts';
 import { DiskLimit } from './features/always-on/disk-limit.ts';
 import { ALWAYS_ON_CHECK_MS } from './features/always-on/limits.ts';
-import { OpenOffer } from './features/always-on/open-offer.ts';
+import { PoolHostingOffer } from './features/always-on/open-offer.ts';
 import type { Rockpool } from './rockpool.ts';
 import { rockpoolOf } from './rockpool.ts';
 import type { Id } from './view/entries.ts';
@@ -69,7 +69,7 @@ export function withAlwaysOn(platform: Platform, settings: AlwaysOnSettings): Ro
   };
   const openOffer = first({ name: 'open-offer', actions: {} }, () => offering);
   const rockpool = rockpoolOf(engine, isForEverybody ? [openOffer] : []);
-  const offer = new OpenOffer(engine, rockpool, report);
+  const offer = new PoolHostingOffer(engine, rockpool, report);
 
   let cancelUpdate: (() => void) | undefined;
   let isLeaving = false;

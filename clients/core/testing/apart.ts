@@ -1,7 +1,7 @@
 // People who are never online together, in a pool whose mailbox is on.
 
 import type { Id, PoolRules } from '../src/index.ts';
-import { recordPlace } from '../src/records/logs/entry-id.ts';
+import { positionOfEntry } from '../src/records/logs/entry-id.ts';
 import { type Steps, type TestClient, type TestDevice, TestWorld } from './test-client.ts';
 
 export const DAY_MS = 24 * 3600 * 1000;
@@ -52,7 +52,7 @@ export async function threeApart(rules: Partial<PoolRules> = {}) {
 
 /** Whether the view says that the record of this entry is in the mailbox. */
 export function isUploaded({ pool }: TestClient, entryId: Id): boolean {
-  const [logKey, seq] = recordPlace(entryId);
+  const [logKey, seq] = positionOfEntry(entryId);
   return pool.mailbox?.uploaded[logKey]?.some(([from, to]) => from <= seq && seq < to) === true;
 }
 

@@ -9,7 +9,7 @@ import { trackTransfer } from '../src/features/files/transfer-history.ts';
 import { FOR_ALL } from '../src/mailbox/key-rules.ts';
 import { namespacesOf } from '../src/mailbox/pool-namespaces.ts';
 import { logIdOf } from '../src/records/logs/device-log.ts';
-import { recordPlace } from '../src/records/logs/entry-id.ts';
+import { positionOfEntry } from '../src/records/logs/entry-id.ts';
 import { DAY_MS, joinApart, visit } from './apart.ts';
 import { offer } from './files.ts';
 import { fileOf, type TestClient, type TestDevice } from './test-client.ts';
@@ -46,7 +46,7 @@ export async function poolWithOldFiles(owner: TestDevice, count: number, seed = 
     return { firstId, pool: it.openPool.ref[1], cipher: key.cipher };
   });
 
-  const [keys, [logKey]] = [logKeys(pool, 'first'), recordPlace(firstId)];
+  const [keys, [logKey]] = [logKeys(pool, 'first'), positionOfEntry(firstId)];
   const newest = (await owner.store.list(`${keys.records}${logKey}/`)).at(-1);
   const { disk } = mailbox.backup;
   const item = disk.items.find(({ kind }) => kind === 'file');

@@ -9,7 +9,7 @@ import type { ActionResult, FileOffer, FileSource } from '@rockpool/client-core'
 import { EngineClient } from '@rockpool/client-core/remote';
 import { fileOf, MemoryStore, twoInAPool, VirtualTime } from '@rockpool/client-core/testing';
 import {
-  AGENT_STOPS,
+  AGENT_STOPPED_CLOSE_CODE,
   decodePacket,
   encodePacket,
   type Welcome,
@@ -217,7 +217,7 @@ t.test(
       await client.call('setValue', change);
     await t.rejects(client.call('setValue', ['large', 'x'.repeat(5_000_000)]), /too large/);
     const [[code]] = await Promise.all([once(socket, 'close'), first.server.close()]);
-    t.equal(code, AGENT_STOPS);
+    t.equal(code, AGENT_STOPPED_CLOSE_CODE);
     const next = await start(t, store);
     t.strictSame((await next.connect(next.token())).welcome.values, { draft: 'später' });
   },

@@ -1,7 +1,7 @@
 import type { Entry, FileEntry, PoolView } from '@rockpool/client-core';
 import t from 'tap';
 import { namesInZip } from '../src/features/files/names-in-zip.ts';
-import { albumPlaces } from '../src/shell/composer/album-places.ts';
+import { groupIntoAlbums } from '../src/shell/composer/album-places.ts';
 import { withAdded } from '../src/shell/composer/attached.ts';
 import { hideBlocked } from '../src/shell/conversation/hide-blocked.ts';
 import { type KeyedRows, keyOf, withKeys } from '../src/shell/conversation/row-keys.ts';
@@ -90,7 +90,7 @@ t.test('a deleted album leaves one line', async (t) => {
 
 t.test('chosen pictures become albums of up to 100, and go before other files', async (t) => {
   const files = Array.from({ length: 101 }, (_, at) => new File(['x'], `${at}.jpg`));
-  const places = albumPlaces([new File(['x'], 'route.gpx'), ...files]);
+  const places = groupIntoAlbums([new File(['x'], 'route.gpx'), ...files]);
   t.match(places.slice(99), [
     { album: { index: 99, count: 100 } },
     { album: { index: 0, count: 1 } },

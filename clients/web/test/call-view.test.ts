@@ -1,7 +1,7 @@
 // Who is shown in a call, and where.
 import t from 'tap';
 import { type AspectRatio, arrange, type Box } from '../src/features/calls/arrange.ts';
-import { largeOf, nextSpeaker, type Partner, tilesOf } from '../src/features/calls/partners.ts';
+import { largeTileOf, nextSpeaker, type Partner, tilesOf } from '../src/features/calls/partners.ts';
 
 const [WIDE, UPRIGHT] = [16 / 9, 9 / 16];
 const [PHONE, LAPTOP] = [
@@ -72,7 +72,8 @@ const partner = (link: string, more: Partial<Partner> = {}): Partner => ({
 });
 
 t.test('the large tile is the pinned one, a screen, the speaker, or a picture', async (t) => {
-  const large = (partners: Partner[], keys = {}) => largeOf(tilesOf(partners, TRACK), keys)?.key;
+  const large = (partners: Partner[], keys = {}) =>
+    largeTileOf(tilesOf(partners, TRACK), keys)?.key;
   const [ada, ben] = [partner('ada'), partner('ben', { hasCamera: true })];
   const cleo = partner('cleo', { hasScreen: true });
   t.equal(large([]), 'own');

@@ -2,7 +2,7 @@ import { lineInWords, timeMsOf } from '@rockpool/client-core/events';
 import t from 'tap';
 import { csvOf } from '../src/features/events/csv.ts';
 import { lineWords } from '../src/features/events/menu-texts.ts';
-import { ownZone, startThereInWords, timesInWords } from '../src/features/events/texts.ts';
+import { ownZone, startInEventZoneInWords, timesInWords } from '../src/features/events/texts.ts';
 import { showMessage } from '../src/platform/service-worker/notifications.ts';
 import { timeInWords } from '../src/ui/words.ts';
 
@@ -18,7 +18,7 @@ t.test('a device whose zone has no name shows and plans events', async (t) => {
     process.env['TZ'] = system;
     t.match(timesInWords(TIMES, ZONE), here);
     t.match(lineInWords(`📅 Sail · 2027-03-27 19:00 (${ZONE})`, lineWords()), here);
-    t.match(startThereInWords(TIMES, ZONE), /7:00|19:00/);
+    t.match(startInEventZoneInWords(TIMES, ZONE), /7:00|19:00/);
     t.equal(timeMsOf(TIMES.start, ownZone()), Date.parse(utc));
   }
 });

@@ -1,7 +1,7 @@
 import { type ActionResult, type FileSource, packFolder } from '@rockpool/client-core';
 import { utf8 } from '@rockpool/protocol';
 import t from 'tap';
-import { openReceived } from '../src/features/files/folders/received-folder.ts';
+import { listReceivedFolder } from '../src/features/files/folders/received-folder.ts';
 import { writeFolder } from '../src/features/files/folders/write-folder.ts';
 import { saveContent } from '../src/features/files/save-to-disk.ts';
 import { ungrouped, withAdded } from '../src/shell/composer/attached.ts';
@@ -49,7 +49,7 @@ function directoryOf(name: string, tree: Tree): FileSystemDirectoryHandle {
 }
 
 async function membersOf(source: ActionResult<FileSource>) {
-  const members = await openReceived({ openFile: async () => source }, 'pool', 'entry');
+  const members = await listReceivedFolder({ openFile: async () => source }, 'pool', 'entry');
   if (!members.ok) throw new Error(members.error.message);
   return members.value;
 }

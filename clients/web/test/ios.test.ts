@@ -1,7 +1,7 @@
 // What iPhones need, over a fake share sheet and audio session.
 
 import t from 'tap';
-import { toSheet } from '../src/features/files/share-files.ts';
+import { openShareSheet } from '../src/features/files/share-files.ts';
 import { getUserMedia, overrideSilentSwitch } from '../src/platform/adapters/audio-session.ts';
 
 t.test('the share sheet gets up to 200 MB, and a failed read is no closed sheet', async (t) => {
@@ -9,11 +9,11 @@ t.test('the share sheet gets up to 200 MB, and a failed read is no closed sheet'
   const endsWith = (message: string) => {
     const share = () => Promise.reject(new DOMException(message, 'AbortError'));
     Object.assign(navigator, { share });
-    return toSheet(ofSize(2));
+    return openShareSheet(ofSize(2));
   };
   Object.assign(navigator, { canShare: () => true, share: async () => {} });
-  t.equal(await toSheet(ofSize(200_000_000)), 'shared');
-  t.equal(await toSheet(ofSize(200_000_001)), 'failed');
+  t.equal(await openShareSheet(ofSize(200_000_000)), 'shared');
+  t.equal(await openShareSheet(ofSize(200_000_001)), 'failed');
   t.equal(await endsWith('Abort due to cancellation of share.'), 'closed');
   t.equal(await endsWith('Share canceled'), 'closed');
   t.equal(await endsWith('Abort due to error while reading files.'), 'failed');

@@ -1,5 +1,10 @@
 import t from 'tap';
-import { emptiedBy, keptChoices, keptOf, setKept } from '../src/features/mailbox/kept-on-server.ts';
+import {
+  emptiedBy,
+  retentionChoices,
+  retentionOf,
+  setKept,
+} from '../src/features/mailbox/kept-on-server.ts';
 
 const STORED = [false, true].flatMap((mailbox) =>
   [false, true].map((backup) => ({ mailbox, backup })),
@@ -16,8 +21,8 @@ t.test(
   'every stored combination leads to every choice, and is asked about what that deletes',
   async (t) => {
     for (const before of STORED) {
-      const now = keptOf(poolWith(before));
-      for (const next of keptChoices(WITH_BACKUP, now)) {
+      const now = retentionOf(poolWith(before));
+      for (const next of retentionChoices(WITH_BACKUP, now)) {
         const stored = { ...before };
         const set = async (changes: Partial<typeof stored>) => {
           Object.assign(stored, changes);
@@ -30,17 +35,21 @@ t.test(
         };
         await setKept(rockpool, poolWith(before), next);
         const lost = (['backup', 'mailbox'] as const).filter((box) => before[box] && !stored[box]);
-        t.same([keptOf(poolWith(stored)), lost], [next, emptiedBy(now, next)], `${now} to ${next}`);
+        t.same(
+          [retentionOf(poolWith(stored)), lost],
+          [next, emptiedBy(now, next)],
+          `${now} to ${next}`,
+        );
       }
     }
   },
 );
 
 t.test('the choices are what the servers can do, and what is set now', async (t) => {
-  t.same(keptChoices(WITH_BACKUP), ['nothing', 'delivery', 'history']);
-  t.same(keptChoices(WITH_BACKUP, 'paused'), ['nothing', 'paused', 'delivery', 'history']);
-  t.same(keptChoices(OFFER), ['nothing', 'delivery']);
-  t.same(keptChoices(undefined, 'history'), ['nothing', 'history']);
-  t.same(keptChoices(WITH_BACKUP, 'history', true), ['paused', 'history']);
-  t.same(keptChoices(WITH_BACKUP, 'nothing', true), ['nothing', 'delivery']);
+  t.same(retentionChoices(WITH_BACKUP), ['nothing', 'delivery', 'history']);
+  t.same(retentionChoices(WITH_BACKUP, 'paused'), ['nothing', 'paused', 'delivery', 'history']);
+  t.same(retentionChoices(OFFER), ['nothing', 'delivery']);
+  t.same(retentionChoices(undefined, 'history'), ['nothing', 'history']);
+  t.same(retentionChoices(WITH_BACKUP, 'history', true), ['paused', 'history']);
+  t.same(retentionChoices(WITH_BACKUP, 'nothing', true), ['nothing', 'delivery']);
 });

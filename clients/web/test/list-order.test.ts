@@ -2,7 +2,11 @@ import type { Me, PoolView } from '@rockpool/client-core';
 import t from 'tap';
 import { chatTraits } from '../src/features/chats/traits.ts';
 import { awaitedRows } from '../src/features/restore/awaited-rows.ts';
-import { inListOrder, withAwaited, withoutRequests } from '../src/shell/rail/list-order.ts';
+import {
+  inListOrder,
+  withoutChatRequests,
+  withPlaceholderRows,
+} from '../src/shell/rail/list-order.ts';
 import { setTraitSources } from '../src/shell/traits.ts';
 
 t.test('saved rows stand in for the pools that a new device has yet to fill', async (t) => {
@@ -13,12 +17,12 @@ t.test('saved rows stand in for the pools that a new device has yet to fill', as
     { id: 'unopened', name: 'Choir', hue: 2, orderMs: 2 },
     { id: 'pinned', name: 'Family', hue: 3, orderMs: 1, listPlace: 'pinned' },
   ];
-  const rows = withAwaited(listed, 'own', awaitedRows({ me: { awaitedPools } as Me }));
+  const rows = withPlaceholderRows(listed, 'own', awaitedRows({ me: { awaitedPools } as Me }));
   t.same(
     rows.map(({ name }) => name),
     ['own', 'Family', 'Mia', 'filled', 'Choir'],
   );
-  t.equal(withAwaited(listed, 'own', awaitedRows({})), listed);
+  t.equal(withPlaceholderRows(listed, 'own', awaitedRows({})), listed);
 });
 
 t.test('the pool with the newest entry comes first', async (t) => {
@@ -60,7 +64,7 @@ t.test('a request for a private chat is no news of the pool through which it cam
     unreadRuns: { 'd/i': [[0, 3]] },
     chatRequests: [{ invite, messages: [hello] }],
   } as unknown as PoolView;
-  const { entries, unread } = withoutRequests(group);
+  const { entries, unread } = withoutChatRequests(group);
   t.same([entries, unread], [[forAll], 1]);
   const other = { entries: [], createdMs: 1 };
   t.strictSame(inListOrder([group, other]), [other, group]);

@@ -15,7 +15,7 @@ import { type Cipher, cipherWithKey } from '../src/platform/adapters/lock/cipher
 import {
   finishLocking,
   type Lock,
-  type LockPlaces,
+  type LockStores,
   turnLockOff,
   turnLockOn,
 } from '../src/platform/adapters/lock/convert.ts';
@@ -152,7 +152,7 @@ class Browser {
   page: Readonly<Record<string, string>> = {};
   remainingSteps = Number.POSITIVE_INFINITY;
 
-  places(): LockPlaces {
+  places(): LockStores {
     const step = () => {
       if (this.remainingSteps-- <= 0) throw new Error('the tab was closed');
     };

@@ -1,7 +1,7 @@
 import type { Me, OwnDeviceView } from '@rockpool/client-core';
 import t from 'tap';
 import {
-  lacksSecondWay,
+  hasOnlyOnePasskey,
   lostQuestion,
   newlySilent,
   silentSinceMs,
@@ -39,10 +39,10 @@ function browser() {
 
 t.test('only an account with one passkey and no paper key lacks a second way', async (t) => {
   const me = account();
-  t.equal(lacksSecondWay(me), true);
-  t.equal(lacksSecondWay({ ...me, paperKeyMs: 0 }), false);
-  t.equal(lacksSecondWay({ ...me, passkeys: [], paperKeyMs: 0 }), false);
-  t.equal(lacksSecondWay({ ...me, passkeys: [...me.passkeys, ...me.passkeys] }), false);
+  t.equal(hasOnlyOnePasskey(me), true);
+  t.equal(hasOnlyOnePasskey({ ...me, paperKeyMs: 0 }), false);
+  t.equal(hasOnlyOnePasskey({ ...me, passkeys: [], paperKeyMs: 0 }), false);
+  t.equal(hasOnlyOnePasskey({ ...me, passkeys: [...me.passkeys, ...me.passkeys] }), false);
 });
 
 t.test('a device is silent 90 days after it was last heard of', async (t) => {

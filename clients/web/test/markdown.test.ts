@@ -6,7 +6,7 @@ import {
   NESTING_MAX,
   parseMarkdown,
   type Span,
-  withoutMarks,
+  withoutMarkup,
 } from '../src/shell/message/markdown.ts';
 import { splitAtTags } from '../src/shell/message/tags.ts';
 import { splitAtLinks } from '../src/shell/message/text-links.ts';
@@ -53,7 +53,7 @@ t.test('bold, italic, strike, code, lists and quotes are recognised', async (t) 
     '> a\n>\n> > b\nc': 'quote[a\nquote[b]]c',
   };
   for (const [text, wanted] of Object.entries(cases)) t.equal(outline(parseMarkdown(text)), wanted);
-  t.equal(withoutMarks('> **a** b\n- `c`\n- d'), 'a b\nc\nd');
+  t.equal(withoutMarkup('> **a** b\n- `c`\n- d'), 'a b\nc\nd');
 });
 
 t.test('sums, paths, pasted code and HTML stay as they were typed', async (t) => {

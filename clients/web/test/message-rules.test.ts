@@ -1,7 +1,7 @@
 import type { MemberView, PoolView } from '@rockpool/client-core';
 import t from 'tap';
 import { mailboxTraits } from '../src/features/mailbox/traits.ts';
-import { tagOffers } from '../src/shell/composer/tag-offers.ts';
+import { tagSuggestions } from '../src/shell/composer/tag-offers.ts';
 import { rowFacts } from '../src/shell/conversation/row-facts.ts';
 import { namesInWords } from '../src/shell/message/people-in-words.ts';
 import { taggedIn } from '../src/shell/message/tags.ts';
@@ -85,11 +85,11 @@ t.test('[PUSH-15] a message keeps the clock while somebody is not notified', asy
 t.test(
   'an @ offers the other members by any word of their names, and everybody last',
   async (t) => {
-    const offered = (text: string) => tagOffers(text, members).offers.map(({ name }) => name);
+    const offered = (text: string) => tagSuggestions(text, members).offers.map(({ name }) => name);
     t.same(offered('hi @'), ['Zoë Lee', 'Ann', 'ann', 'Ann Lee', 'all']);
     t.same(offered('@zoe'), ['Zoë Lee']);
     t.same(offered('@le'), ['Zoë Lee', 'Ann Lee']);
-    t.equal(tagOffers('hi @ann l', members).start, 3);
+    t.equal(tagSuggestions('hi @ann l', members).start, 3);
     for (const text of ['mia@a', 'at @ ', 'https://a.org/@a', '@ann\n']) t.same(offered(text), []);
   },
 );

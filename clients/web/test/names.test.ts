@@ -2,7 +2,7 @@ import type { Me, PersonView, PoolView } from '@rockpool/client-core';
 import { DISPLAY_NAME_BYTES_MAX } from '@rockpool/protocol';
 import t from 'tap';
 import { withDistinctNames } from '../src/ui/distinct-name.ts';
-import { lacksEarlier, lacksHistory } from '../src/ui/lacks-history.ts';
+import { lacksEarlyMessages, lacksHistory } from '../src/ui/lacks-history.ts';
 import { tooLongInWords } from '../src/ui/too-long.ts';
 
 t.test('a name that is too long is reported with the number of letters that fit', async (t) => {
@@ -43,7 +43,7 @@ t.test(
     const day = (count: number) => count * 86_400_000;
     const me = { deviceId: 'd', devices: [{ deviceId: 'd', addedMs: day(100) }] } as unknown as Me;
     const lacks = (pool: object) =>
-      lacksEarlier({ createdMs: day(10), entries: [], ...pool } as unknown as PoolView, me);
+      lacksEarlyMessages({ createdMs: day(10), entries: [], ...pool } as unknown as PoolView, me);
     t.ok(lacks({}));
     t.ok(
       lacks({

@@ -19,8 +19,8 @@ import {
   targetOf,
   withPush,
 } from '../src/platform/service-worker/notifications.ts';
-import { callNow, withPushedRing } from '../src/platform/service-worker/pushed-call.ts';
-import { hasRevision } from '../src/platform/service-worker/pushed-revisions.ts';
+import { currentCallState, withPushedRing } from '../src/platform/service-worker/pushed-call.ts';
+import { hasEditOrDeletion } from '../src/platform/service-worker/pushed-revisions.ts';
 
 const START_MS = 1_000_000;
 const ada = { userId: 'ada', name: 'Ada', hue: 0 };
@@ -188,8 +188,14 @@ t.test(
   '[RING-4] a call is named also without text, and is missed if its push is late',
   async (t) => {
     const ringing = { state: 'ringing', until: 45_000 } as const;
-    t.same([callNow(ringing, 44_000), callNow(ringing, 46_000)], ['ringing', 'missed']);
-    t.same([callNow(ringing, 99_000, 60_000), callNow(ringing, 0, -60_000)], ['ringing', 'missed']);
+    t.same(
+      [currentCallState(ringing, 44_000), currentCallState(ringing, 46_000)],
+      ['ringing', 'missed'],
+    );
+    t.same(
+      [currentCallState(ringing, 99_000, 60_000), currentCallState(ringing, 0, -60_000)],
+      ['ringing', 'missed'],
+    );
     Object.assign(globalThis, { Notification: { prototype: { renotify: false } } });
     const shown: object[] = [];
     const worker = {
@@ -304,7 +310,7 @@ t.test('the worker finds the deletions and edits among pushed records', async (t
   const text = wire(encodeRecordHeader({ ...fields, kind: 'text' }));
   const after = (kind: string) => [text, wire(encodeRecordHeader({ ...fields, kind, flags: 0 }))];
   const pushes = [after('retract'), after('edit'), after('reaction'), pushOf('garbled').records];
-  t.same(pushes.map(hasRevision), [true, true, false, false]);
+  t.same(pushes.map(hasEditOrDeletion), [true, true, false, false]);
 });
 
 t.test('[PUSH-10] a page deletes the pushes that the engine has judged', async (t) => {

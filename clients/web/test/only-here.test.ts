@@ -2,12 +2,12 @@
 
 import { stopAll, twoInAPool } from '@rockpool/client-core/testing';
 import t from 'tap';
-import { hasOnlyHere } from '../src/shell/conversation/only-here.ts';
+import { hasUndeliveredMessages } from '../src/shell/conversation/only-here.ts';
 
 t.test('only a recent message that somebody waits for is warned of', async (t) => {
   const { world, a, b } = await twoInAPool();
   const isWarned = (pool = a.pool, laterMs = 0) =>
-    hasOnlyHere(pool, (pool.entries.at(-1)?.timeMs ?? 0) + laterMs);
+    hasUndeliveredMessages(pool, (pool.entries.at(-1)?.timeMs ?? 0) + laterMs);
   await a.sendText('delivered');
   await world.time.pass(5_000);
   t.equal(isWarned(), false);
@@ -31,6 +31,9 @@ t.test('a recent deletion that nobody has is warned of', async (t) => {
   await b.stop();
   await a.succeeds(a.rockpool.retract(a.pool.id, entryId));
   const nowMs = world.time.nowMs();
-  t.same([hasOnlyHere(a.pool, nowMs), hasOnlyHere(a.pool, nowMs + 3_600_000)], [true, false]);
+  t.same(
+    [hasUndeliveredMessages(a.pool, nowMs), hasUndeliveredMessages(a.pool, nowMs + 3_600_000)],
+    [true, false],
+  );
   await stopAll(a);
 });

@@ -1,16 +1,20 @@
 import t from 'tap';
 import { isExportName } from '../src/features/moving-in/history-entry.ts';
 import { asMarkdown, clockTimeMs } from '../src/features/moving-in/imported-words.ts';
-import { folderDialog, postedIn, postedText } from '../src/features/shared-folders/file-link.ts';
+import {
+  folderDialog,
+  parsePostedText,
+  postedText,
+} from '../src/features/shared-folders/file-link.ts';
 
 process.env['TZ'] = 'Europe/Berlin';
 
 t.test('[FOLD-28] a posted link names its file, and mentions nobody', async (t) => {
   const place = { poolId: 'a'.repeat(64), dialog: folderDialog('b'.repeat(64), 'c'.repeat(32)) };
   const text = postedText('To @all\n.txt', 'https://club.example', place);
-  t.has(postedIn(text), { name: 'To all .txt', place });
-  t.equal(postedIn(`${text} and more`), undefined);
-  t.equal(postedIn('📄 Minutes\nhttps://elsewhere.example/minutes'), undefined);
+  t.has(parsePostedText(text), { name: 'To all .txt', place });
+  t.equal(parsePostedText(`${text} and more`), undefined);
+  t.equal(parsePostedText('📄 Minutes\nhttps://elsewhere.example/minutes'), undefined);
 });
 
 t.test("WhatsApp's marks become Markdown, and sums stay", async (t) => {

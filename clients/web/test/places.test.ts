@@ -1,19 +1,19 @@
 import t from 'tap';
 import { type Located, locate } from '../src/features/places/locate.ts';
-import { mapLink, textOfSpot } from '../src/features/places/map-links.ts';
-import { spotOf } from '../src/features/places/place-text.ts';
+import { locationText, mapLink } from '../src/features/places/map-links.ts';
+import { locationOf } from '../src/features/places/place-text.ts';
 import type { Message } from '../src/shell/rights.ts';
 
 const SPOT = { latitude: -33.85678, longitude: 151.2153, accuracyMetres: 12 };
-const read = (text: string) => spotOf({ kind: 'text', text } as Message);
+const read = (text: string) => locationOf({ kind: 'text', text } as Message);
 
 t.test('a place comes back from its text, and no other text is one', async (t) => {
-  const text = textOfSpot(SPOT);
+  const text = locationText(SPOT);
   t.equal(text, '📍 https://www.openstreetmap.org/?mlat=-33.85678&mlon=151.21530&zoom=17 (±12 m)');
   t.same(read(text), SPOT);
-  t.equal(read(textOfSpot({ ...SPOT, latitude: 1e-9 }))?.latitude, 0);
+  t.equal(read(locationText({ ...SPOT, latitude: 1e-9 }))?.latitude, 0);
   t.equal(read(`${text} and more`), undefined);
-  t.equal(read(textOfSpot({ ...SPOT, latitude: 91 })), undefined);
+  t.equal(read(locationText({ ...SPOT, latitude: 91 })), undefined);
 });
 
 t.test('the link opens the map of the system', async (t) => {

@@ -3,8 +3,8 @@
 import type { ClientView, Me } from '@rockpool/client-core';
 import t from 'tap';
 import { me } from '../gallery/own-devices.ts';
-import { mayUnlock, unfinishedPasskeys } from '../src/features/restore/passkey-states.ts';
-import { outlookInWords, passkeyOutlookInWords } from '../src/features/restore/texts.ts';
+import { mayUnlock, passkeysToSetUp } from '../src/features/restore/passkey-states.ts';
+import { passkeyOutlookInWords, restoreStatusInWords } from '../src/features/restore/texts.ts';
 
 const BOTH = ['01', '02'];
 
@@ -14,7 +14,7 @@ function withRestore(fields: Partial<NonNullable<Me['restore']>>): Me {
   return { ...me, restore: { ...saved, openingPasskeys, ...fields } };
 }
 const outlookOf = (person: Me) =>
-  outlookInWords({ me: person, pools: [] } as unknown as ClientView);
+  restoreStatusInWords({ me: person, pools: [] } as unknown as ClientView);
 
 t.test('Settings says which passkeys bring nothing back', async (t) => {
   const cancelled = withRestore({ withoutOpener: ['02'] });
@@ -26,13 +26,13 @@ t.test('Settings says which passkeys bring nothing back', async (t) => {
     BOTH.map((id) => passkeyOutlookInWords(cancelled, id)),
     [/^Brings your things back/, /^Does not bring/],
   );
-  t.same(unfinishedPasskeys(cancelled), ['02']);
+  t.same(passkeysToSetUp(cancelled), ['02']);
   t.match(passkeyOutlookInWords(withRestore({ state: 'checking' }), '02'), /not yet confirmed/);
 });
 
 t.test('a passkey that has given no secret is not offered again', async (t) => {
   const failed = withRestore({ withoutOpener: BOTH, withoutSecret: BOTH });
-  t.same(unfinishedPasskeys(failed), []);
+  t.same(passkeysToSetUp(failed), []);
   t.match(outlookOf(failed), /cannot bring your things back.*A paper key can/);
 });
 

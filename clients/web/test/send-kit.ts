@@ -7,7 +7,7 @@ import { setPageStorage } from '../src/platform/adapters/borrowed-computer.ts';
 import { type Draft, Drafts } from '../src/shell/composer/draft.ts';
 import { type Outbox, SendQueue } from '../src/shell/composer/outbox.ts';
 import type { TextContent } from '../src/shell/composer/unsent-texts.ts';
-import { type Sender, SenderContext, useSendApart } from '../src/shell/composer/use-outbox.ts';
+import { type Sender, SenderContext, useSendFromForm } from '../src/shell/composer/use-outbox.ts';
 import { useSending } from '../src/shell/composer/use-sending.ts';
 
 export const members = [
@@ -82,7 +82,7 @@ export function pressSend(draft: Draft, outbox: Outbox, where = pool): void {
 }
 
 function Form(props: { pool: PoolView; content: TextContent }) {
-  useSendApart(props.pool, 'public')(props.content, () => {});
+  useSendFromForm(props.pool, 'public')(props.content, () => {});
   return null;
 }
 

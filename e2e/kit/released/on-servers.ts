@@ -12,7 +12,7 @@ import type { BrowserTest } from '../journey.ts';
 import { Person } from '../person.ts';
 import { RunningCluster } from '../servers/cluster.ts';
 import { RELEASED, rockpoolWithClock, unpack } from './released-data.ts';
-import { MAILED_FILE, HARBOUR, outputOf, PORT, repeatablePasskeySecrets, TEXTS } from './sample.ts';
+import { HARBOUR, MAILED_FILE, outputOf, PORT, repeatablePasskeySecrets, TEXTS } from './sample.ts';
 import { shiftClock } from './shift-clock.ts';
 import { pack } from './write-data.ts';
 

@@ -16,10 +16,10 @@ import { WAIT_MAX_MS } from '../waiting.ts';
 import type { Answers } from './answers.ts';
 import type { ReleasedData } from './released-data.ts';
 import {
-  MAILED_FILE,
   emptyHome,
   HARBOUR,
   HOME,
+  MAILED_FILE,
   NOTICES,
   outputOf,
   POST,
@@ -166,7 +166,10 @@ export class Everything {
     await choosePool(ben, POST);
     await ben.list('Messages').getByText(TEXTS.poll).first().waitFor();
     await ben.reads(TEXTS.letter);
-    assert.equal(await readFile(await ben.save(MAILED_FILE.name, WAIT_MAX_MS), 'utf8'), MAILED_FILE.content);
+    assert.equal(
+      await readFile(await ben.save(MAILED_FILE.name, WAIT_MAX_MS), 'utf8'),
+      MAILED_FILE.content,
+    );
   }
 
   async inExportOfPage(): Promise<void> {

@@ -13,7 +13,7 @@ import { Person } from '../person.ts';
 import { changeMember, inviteGroup, withdrawInvites } from '../pools/membership.ts';
 import { choose, choosePicture, inSettings } from '../pools/pool-settings-steps.ts';
 import { eventually } from '../waiting.ts';
-import { MAILED_FILE, HARBOUR, HOME, NOTICES, outputOf, POST, READER, TEXTS } from './sample.ts';
+import { HARBOUR, HOME, MAILED_FILE, NOTICES, outputOf, POST, READER, TEXTS } from './sample.ts';
 
 export interface Scene {
   readonly test: BrowserTest;

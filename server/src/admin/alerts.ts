@@ -48,7 +48,7 @@ export class Alerts {
    * Maps the id of each node that has stopped reporting to this node's `state.sentMs` at that moment, to detect later
    * that both sides of a partition have sent alerts. The value is undefined while a node reports.
    */
-  readonly #partedMs = new Map<string, number | undefined>();
+  readonly #sentMsAtDisconnect = new Map<string, number | undefined>();
 
   /** The problems that are almost due, for which the sending node may post an alert before this node's next round. */
   #nearlySent: readonly Finding[] = [];
@@ -78,15 +78,15 @@ export class Alerts {
     const { overview, others } = await this.#ports.survey();
     const { failures } = this.state;
     let isSender = true;
-    for (const [id, sentMs] of this.#partedMs) {
+    for (const [id, sentMs] of this.#sentMsAtDisconnect) {
       if (others.has(id) || sentMs !== undefined) continue;
-      this.#partedMs.set(id, this.state.sentMs);
+      this.#sentMsAtDisconnect.set(id, this.state.sentMs);
       this.#perhapsSent = this.#nearlySent;
     }
     for (const [id, { alerts }] of others) {
       if (alerts === undefined) continue;
-      this.#adopt(alerts, this.#partedMs.get(id));
-      this.#partedMs.set(id, undefined);
+      this.#mergePeerState(alerts, this.#sentMsAtDisconnect.get(id));
+      this.#sentMsAtDisconnect.set(id, undefined);
       if (alerts.failures === failures ? id < this.#ports.nodeId : alerts.failures < failures)
         isSender = false;
     }
@@ -114,7 +114,7 @@ export class Alerts {
    * Copies another node's list of unresolved alerts if that list is newer. If both nodes have sent alerts during a
    * partition, their lists are merged.
    */
-  #adopt(other: AlertState, partedMs = Infinity): void {
+  #mergePeerState(other: AlertState, partedMs = Infinity): void {
     const { sentMs, open, failures } = this.state;
     if (Math.min(sentMs, other.sentMs) > partedMs) {
       const both = new Map([...open, ...other.open].map((each) => [keyOf(each), each]));

@@ -86,14 +86,14 @@ function ownFindings(facts: NodeFacts, nowMs: number): readonly Step[] {
     )
     .sort(byUrgency)
     .slice(0, ADMIN_FINDINGS_MAX)
-    .map(fitStep);
+    .map(truncateStep);
 }
 
 function byUrgency(one: Step, other: Step): number {
   return Number(other.tone === 'bad') - Number(one.tone === 'bad');
 }
 
-function fitStep({ tone, words, remedy }: Step): Step {
+function truncateStep({ tone, words, remedy }: Step): Step {
   return { tone, words: fit(words), remedy: fit(remedy) };
 }
 
@@ -141,7 +141,7 @@ export function overviewOf(
   const findings = [
     ...doubts,
     ...nextSteps(facts.status),
-    ...nodes.flatMap(slowness),
+    ...nodes.flatMap(slowNodeFindings),
     ...reported,
     ...relayFindings(facts, nodes).map(
       ({ words, remedy = '' }): Step => ({ tone: 'bad', words: fit(words), remedy }),
@@ -157,7 +157,7 @@ export function overviewOf(
     time: nowMs,
     groups: groups.length,
     nodes: nodes.filter((node) => shown.includes(node)),
-    findings: findings.slice(0, ADMIN_FINDINGS_MAX).map(fitStep),
+    findings: findings.slice(0, ADMIN_FINDINGS_MAX).map(truncateStep),
     ...(doubts.length > 0 && { unsure: 1 }),
     ...(unconnected.length > 0 && { unconnected: 1 }),
   };
@@ -173,7 +173,7 @@ function worseThan(own: NodeReport, { ready, away }: NodeReport, name: string): 
   return [{ tone: 'bad', words, remedy: 'If that lasts, run rockpool status there.' }];
 }
 
-function slowness({ name, state, lag = 0 }: NodeLine): readonly Step[] {
+function slowNodeFindings({ name, state, lag = 0 }: NodeLine): readonly Step[] {
   if (state !== 'silent' && lag <= LAG_ENTRIES_MAX) return [];
   const words = `node ${name} ${state === 'silent' ? 'does not answer' : 'is far behind'}`;
   return [{ tone: 'bad', words, remedy: 'If that lasts, run rockpool doctor there.' }];

@@ -30,7 +30,7 @@ export class AppGateway {
     cluster.onEvent(({ event }) => {
       const decoded = this.#sockets.size > 0 ? decodeEvent(event) : undefined;
       if (!decoded?.ok) return;
-      this.#applied(decoded.value).catch((err: unknown) => {
+      this.#onDirectoryEvent(decoded.value).catch((err: unknown) => {
         log.error({ err }, 'apps could not be notified of a change');
         this.sendToReverseProxy();
       });
@@ -82,17 +82,17 @@ export class AppGateway {
     }
   }
 
-  async #applied(event: DirectoryEvent): Promise<void> {
+  async #onDirectoryEvent(event: DirectoryEvent): Promise<void> {
     switch (event.event) {
       case 'poolChanged':
-        return await this.#changed(event.pool);
+        return await this.#recheckAffectedApps(event.pool);
       case 'authorityCollected':
-        return await this.#changed(event.ref);
+        return await this.#recheckAffectedApps(event.ref);
       case 'userChanged':
       case 'userDropped':
       case 'accountSuspended':
       case 'appPassEnded':
-        return await this.#changed(event.user);
+        return await this.#recheckAffectedApps(event.user);
       default:
         return;
     }
@@ -102,7 +102,7 @@ export class AppGateway {
    * Handles a change of a pool or an account by notifying all apps in the affected pools. Each app must recheck its
    * peers, because a peer with a revoked pass may have closed its socket but kept its WebRTC connections.
    */
-  async #changed([, chain]: Ref): Promise<void> {
+  async #recheckAffectedApps([, chain]: Ref): Promise<void> {
     const id = toHex(chain);
     const isConcerned = new Map<string, boolean>();
     for (const socket of [...this.#sockets]) {

@@ -79,8 +79,8 @@ export class AppSocket {
   readonly #work = new SerialQueue();
   /** The time when the pass or its device expires, whichever is earlier. */
   #validUntilMs = Number.POSITIVE_INFINITY;
-  #isAsking = false;
-  #isStale = false;
+  #hasPendingQuery = false;
+  #isRecheckQueued = false;
   #isAlive = true;
   #isEnded = false;
 
@@ -119,11 +119,11 @@ export class AppSocket {
   /** Closes the socket if its pass is invalid. With `changed`, the app is told to check its peers' passes too. */
   check(update?: 'changed'): void {
     const { pass } = this;
-    if (pass === undefined || this.#isStale) return;
-    this.#isStale = update !== undefined;
+    if (pass === undefined || this.#isRecheckQueued) return;
+    this.#isRecheckQueued = update !== undefined;
     this.#enqueue(async () => {
-      if (update) this.#isStale = false;
-      const refusal = await this.#judge(pass);
+      if (update) this.#isRecheckQueued = false;
+      const refusal = await this.#checkPass(pass);
       if (refusal !== undefined) this.end(refusal);
       else if (update) this.#send({ type: update });
     });
@@ -170,9 +170,9 @@ export class AppSocket {
       const member = toHex(occupant.card.pass.user[1]);
       if (this.#ports.limits.consumeWithoutWaiting('appSignals', member)) this.end('APP_RATE');
       else this.#ports.rooms.signal(occupant, frame.to, frame.body);
-    } else if (this.#isAsking) this.end('APP_RATE');
+    } else if (this.#hasPendingQuery) this.end('APP_RATE');
     else {
-      this.#isAsking = true;
+      this.#hasPendingQuery = true;
       this.#enqueue(() => this.#update(occupant, frame));
     }
   }
@@ -187,7 +187,7 @@ export class AppSocket {
     const isOwn = (this.from.origin ?? pass.origin) === pass.origin;
     if (!isOwn || !commands.verify([proof, cardCheck(card, frame.room)]))
       return this.end('APP_PASS_INVALID');
-    const refusal = await this.#judge(pass);
+    const refusal = await this.#checkPass(pass);
     if (refusal !== undefined) return this.end(refusal);
     if (await limits.consume('appEntries', toHex(pass.user[1]))) return this.end('APP_RATE');
     if (this.#isEnded) return;
@@ -198,7 +198,7 @@ export class AppSocket {
     await this.#update(occupant, frame);
   }
 
-  async #judge(pass: AppPass): Promise<AppErrorCode | undefined> {
+  async #checkPass(pass: AppPass): Promise<AppErrorCode | undefined> {
     const { commands } = this.#ports;
     if (!allowsApp(this.#ports.origins(), pass.origin)) return 'APP_ORIGIN';
     const [first, user] = await Promise.all([
@@ -236,7 +236,7 @@ export class AppSocket {
     }
     const users = [own, ...present, ...passes].map(({ user }) => user);
     const chainEntries = await readChainEntries(commands.view, own.pool, query, users);
-    this.#isAsking = false;
+    this.#hasPendingQuery = false;
     this.#send({ type: 'update', ...chainEntries, ended, ...this.#ports.iceServers() });
   }
 

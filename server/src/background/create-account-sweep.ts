@@ -27,7 +27,7 @@ export interface AccountSweepOptions extends RepeatOptions {
 export function createAccountSweep(options: AccountSweepOptions): RepeatedTask {
   return repeatOnLeader(options, PAUSE_MS, async (group, isStopped) => {
     for await (const late of overdueAccounts(options, group)) {
-      if (late.length > 0) await drop(options, group, late, isStopped);
+      if (late.length > 0) await deleteUnjoinedAccounts(options, group, late, isStopped);
       if (isStopped()) return;
     }
   });
@@ -57,7 +57,7 @@ async function* overdueAccounts(
   }
 }
 
-async function drop(
+async function deleteUnjoinedAccounts(
   options: AccountSweepOptions,
   group: number,
   late: readonly OverdueAccount[],

@@ -35,7 +35,7 @@ export async function writeBackupFile(
     const contents = await writeBackup((piece) => file.writeFile(piece), bytes, options);
     if (options.madeMs !== undefined) await file.utimes(new Date(), options.madeMs / 1000);
     await file.sync();
-    await (options.mayReplace ? rename : giveName)(draft, path);
+    await (options.mayReplace ? rename : moveWithoutReplacing)(draft, path);
     return contents;
   } finally {
     await file.close();
@@ -71,7 +71,7 @@ async function* writeAndYield(
 }
 
 /** Creates a hard link where possible, because renaming would replace a file that another program has created since. */
-async function giveName(draft: string, path: string): Promise<void> {
+async function moveWithoutReplacing(draft: string, path: string): Promise<void> {
   try {
     await link(draft, path);
   } catch (error) {

@@ -24,7 +24,7 @@ export interface BackupKeyOptions {
  * Stores the key in a node's data directory. The node uses the stored key unless its own settings or another node's
  * settings have a key.
  */
-export function keepBackupKey(dataDir: string, publicKey: string): void {
+export function storeBackupKey(dataDir: string, publicKey: string): void {
   replaceFile(join(dataDir, KEY_FILE), publicKey);
 }
 
@@ -71,7 +71,7 @@ export class ClusterBackupKey {
     if (key === undefined) return peers.every(({ figures }) => figures !== undefined);
     if (key === this.#learned) return true;
     this.#learned = key;
-    keepBackupKey(this.#options.dataDir, key);
+    storeBackupKey(this.#options.dataDir, key);
     return true;
   }
 }

@@ -71,11 +71,11 @@ export class DailyBackups {
   readonly #plain: PlainBackups;
   #newestMs: number | undefined;
   #written: BackupContents | undefined;
-  #writtenFor: string | undefined;
+  #writtenWithKey: string | undefined;
   #behindSinceMs: number | undefined;
   #failure: string | undefined;
   /** The mailbox copies the pool backups into the same folder. Says why and since when that copy is incomplete. */
-  #mirror: { readonly fault: string; readonly sinceMs: number } | undefined;
+  #mirrorFault: { readonly fault: string; readonly sinceMs: number } | undefined;
   #timer: NodeJS.Timeout | undefined;
   #running: Promise<void> = Promise.resolve();
   readonly #permanentBackups = new SerialQueue();
@@ -88,7 +88,7 @@ export class DailyBackups {
   }
 
   get state(): BackupState {
-    const { fault, sinceMs } = this.#mirror ?? {};
+    const { fault, sinceMs } = this.#mirrorFault ?? {};
     const behindSinceMs = sinceMs ?? this.#behindSinceMs;
     const failure = this.#failure ?? (fault === STILL_COPYING ? undefined : fault);
     return {
@@ -131,7 +131,7 @@ export class DailyBackups {
     try {
       this.notice((await cluster.status()).groups);
       const same = (await this.#list(today)).find(({ name }) => name === basename(path));
-      const isBehind = this.#behindSinceMs !== undefined || this.#writtenFor !== publicKey;
+      const isBehind = this.#behindSinceMs !== undefined || this.#writtenWithKey !== publicKey;
       if (same === undefined || isBehind) {
         if (same !== undefined && same.madeMs < createdMs && this.#written === undefined) {
           await rename(path, join(directory, permanentName(same.name, same.madeMs)));
@@ -163,10 +163,10 @@ export class DailyBackups {
    * can start. A failure is logged and not thrown.
    */
   writeBeforeRise(): Promise<void> {
-    return this.#permanentBackups.run(() => this.#writeBeforeRise());
+    return this.#permanentBackups.run(() => this.#writeUpgradeBackup());
   }
 
-  async #writeBeforeRise(): Promise<void> {
+  async #writeUpgradeBackup(): Promise<void> {
     const { cluster, backup, directory, key, nowMs, log } = this.#options;
     const { clusterVersion } = cluster;
     const isWanted = () => !this.#isStopped && cluster.clusterVersion === clusterVersion;
@@ -219,7 +219,9 @@ export class DailyBackups {
     const { cluster, directory, nowMs } = this.#options;
     const names = await readdir(directory);
     const fault = names.includes(MIRROR_FAULT_FILE) ? await mirrorFault(directory) : undefined;
-    this.#mirror = fault ? { fault, sinceMs: this.#mirror?.sinceMs ?? nowMs() } : undefined;
+    this.#mirrorFault = fault
+      ? { fault, sinceMs: this.#mirrorFault?.sinceMs ?? nowMs() }
+      : undefined;
     const found: Listed[] = [];
     for (const backup of dailyBackupsOf(cluster.identity.realm, names)) {
       try {
@@ -240,7 +242,7 @@ export class DailyBackups {
     try {
       const options = { publicKey, mayReplace: true };
       this.#written = await writeBackupFile(path, this.#untilStopped(bytes), options);
-      this.#writtenFor = publicKey;
+      this.#writtenWithKey = publicKey;
       this.#behindSinceMs = undefined;
     } finally {
       // The stream is closed explicitly: if the file could not be opened, nothing was read, and the cluster would keep

@@ -42,7 +42,9 @@ export class PlainBackups {
         const attempt = [name, madeMs, publicKey, today].join();
         this.#tried.add(attempt);
         if (before.has(attempt)) continue;
-        await (publicKey ? this.#encrypt(name, madeMs, publicKey) : this.#strip(path, madeMs));
+        await (publicKey
+          ? this.#encrypt(name, madeMs, publicKey)
+          : this.#removePushKeys(path, madeMs));
       } catch (error) {
         // The file is gone because another node with the same folder has just encrypted or deleted it.
         if (codeOf(error) === 'ENOENT') continue;
@@ -68,7 +70,7 @@ export class PlainBackups {
     log.info({ path }, 'replaced a backup with an encrypted one');
   }
 
-  async #strip(path: string, madeMs: number): Promise<void> {
+  async #removePushKeys(path: string, madeMs: number): Promise<void> {
     if (!(await withReadStream(path, hasPushKeys))) return;
     const options = { publicKey: undefined, madeMs, mayReplace: true };
     await withReadStream(path, (file) =>

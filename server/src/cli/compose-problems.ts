@@ -33,7 +33,7 @@ const SHIPPED_FILES = [
 
 /** `dotenv` is the path of the .env file, and `env` has the variables that the compose file passes on. */
 export function composeProblems(dotenv: string, env: Environment): readonly string[] {
-  const values = Object.entries(SHARED_VALUES).flatMap(([name, problemOf]) => {
+  const values = Object.entries(SERVICE_SETTING_CHECKS).flatMap(([name, problemOf]) => {
     const value = env[name] ?? '';
     const words = value === '' ? undefined : problemOf(value);
     return words === undefined ? [] : [`${name} is ${words}`];
@@ -92,7 +92,7 @@ function readIfExists(path: string): string {
  * Validators for the settings that other services, such as the reverse proxy, read. Each returns the text that follows
  * "NAME is " in the error message, or undefined for a valid value.
  */
-const SHARED_VALUES: Readonly<Record<string, (value: string) => string | undefined>> = {
+const SERVICE_SETTING_CHECKS: Readonly<Record<string, (value: string) => string | undefined>> = {
   ROCKPOOL_HOST: hostProblem,
   ROCKPOOL_FORMER_HOSTS: (value) => splitList(value).map(hostProblem).find(Boolean),
   ROCKPOOL_RELAY: yesOrNoProblem,

@@ -84,7 +84,7 @@ async function checkNode(dataDir: string, env: Environment): Promise<readonly Fi
     // `rockpool up` keeps the certificate beside the directories of its nodes.
     ...certificateFindings(dirname(resolve(dataDir))),
     ...(await publicFindings({ origin, stunUrls }, { isIsolated })),
-    ...fromOutside({ origin, stunUrls }),
+    ...adviseExternalCheck({ origin, stunUrls }),
   ];
   // Duplicate findings are removed, because the node and this command both check the mailbox if there is only one.
   return [...new Map(all.map((finding) => [finding.words, finding])).values()];
@@ -94,7 +94,7 @@ async function checkNode(dataDir: string, env: Environment): Promise<readonly Fi
  * Suggests running the check from another network, because a firewall in front of this machine, or a wrong clock that
  * all nodes share, is visible only from outside.
  */
-function fromOutside(service: PublicService): readonly Finding[] {
+function adviseExternalCheck(service: PublicService): readonly Finding[] {
   if (!service.origin.startsWith('https:')) return [];
   const words =
     'only another computer can tell whether UDP arrives from outside and the time is right';

@@ -20,7 +20,7 @@ import { joinWithAnd } from '../phrases.ts';
 const TIMEOUT_MS = 5000;
 const ANSWER_BYTES_MAX = 1024;
 
-const KEPT_VERSIONS: Finding = {
+const VERSIONED_BUCKET_FINDING: Finding = {
   check: 'mailbox',
   tone: 'bad',
   words: 'the bucket of the backups keeps versions, so what people delete stays there',
@@ -63,7 +63,7 @@ export async function mailboxFindings(
   const worst = verdicts.find(({ remedy }) => remedy !== undefined) ?? verdicts[0];
   if (worst === undefined) return [];
   const { state: _, ...said } = worst;
-  const versions = answers.some((it) => it.keepsVersions) ? [KEPT_VERSIONS] : [];
+  const versions = answers.some((it) => it.keepsVersions) ? [VERSIONED_BUCKET_FINDING] : [];
   const url = `https://${places[0]?.hostname}${MAILBOX_PATH}`;
   const errors = healthFindings({ kind: 'mailbox', url, state: 'up', ...living[0]?.health });
   if (errors.length > 0) return [...errors, ...versions];

@@ -45,7 +45,7 @@ export async function publicFindings(
 ): Promise<readonly Finding[]> {
   const { findings, origins, trusted } = await checkName(service, surroundings);
   const isReached = findings.some(({ check, tone }) => check !== 'address' && tone === 'good');
-  if (surroundings.isIsolated && !isReached) return [notFromHere(service)];
+  if (surroundings.isIsolated && !isReached) return [cannotCheckFinding(service)];
   const others = [...new Set(origins)].filter((origin) => origin !== service.origin);
   const ofOthers = others.slice(0, OTHER_NAMES_MAX).map(async (origin) => {
     const { findings } = await checkName({ origin, stunUrls: [] }, surroundings);
@@ -99,7 +99,7 @@ export function commandFor({ origin, stunUrls }: PublicService): string {
   return `rockpool doctor --host ${hostname}${stun === usualStunUrl(hostname) ? '' : ` --stun ${stun}`}`;
 }
 
-function notFromHere(service: PublicService): Finding {
+function cannotCheckFinding(service: PublicService): Finding {
   const host = new URL(service.origin).hostname;
   return {
     check: 'public',
@@ -168,7 +168,7 @@ function disagreements(answers: readonly ReverseProxyAnswer[]): readonly Finding
   return [{ check: 'passkeys', tone: 'bad', words, remedy }];
 }
 
-interface StunPlace {
+interface StunTarget {
   readonly url: string;
   readonly host: string;
   readonly port: number;
@@ -179,13 +179,13 @@ function stunServers(
   url: string,
   hostname: string,
   addresses: readonly string[],
-): readonly StunPlace[] {
+): readonly StunTarget[] {
   const [, host = '', port] = /^stun:(.+):(\d+)$/.exec(url) ?? [];
   const hosts = host === hostname ? addresses : [host];
   return hosts.map((each) => ({ url, host: each, port: Number(port) }));
 }
 
-async function stunAnswer({ url, host, port }: StunPlace): Promise<Finding> {
+async function stunAnswer({ url, host, port }: StunTarget): Promise<Finding> {
   const answer = await probeStun({ host, port });
   const at = url.includes(host) ? url : `${url} at ${host}`;
   if (answer.ok) return { check: 'stun', tone: 'good', words: `${at} answers by UDP` };

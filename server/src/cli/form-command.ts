@@ -14,7 +14,7 @@ import { KEY_OPTION, readFailure } from './verify-command.ts';
 
 const TIMEOUT_SECONDS = '600';
 
-const GAVE_UP = {
+const TIMEOUT_MESSAGES = {
   no: 'No cluster was founded. Run this command again when all nodes are running.',
   perhaps:
     'A node was told to found the cluster, and may still be doing it. rockpool status on the nodes shows the outcome.',
@@ -122,6 +122,6 @@ function printResult(terminal: Terminal, result: FormingResult, restoring?: Rest
         `No cluster was founded. The node at ${result.at} says: ${result.message}`,
       );
     case 'gaveUp':
-      return fail('CLI_FORM_TIMEOUT', GAVE_UP[result.founded]);
+      return fail('CLI_FORM_TIMEOUT', TIMEOUT_MESSAGES[result.founded]);
   }
 }

@@ -66,7 +66,7 @@ export const joinCommand = command({
       );
     }
     try {
-      const names = name === undefined ? freeNumbers() : [name];
+      const names = name === undefined ? candidateNodeNames() : [name];
       const admit = admitByToken(token);
       const check = await checkJoin(values.once === true ? env : {});
       if (check.problem !== undefined) {
@@ -131,7 +131,7 @@ function digestOf(token: string): string {
 }
 
 /** The candidate names begin at 2, because the first node of a cluster is called 1. */
-function freeNumbers(): readonly string[] {
+function candidateNodeNames(): readonly string[] {
   return Array.from({ length: NODES_MAX - 1 }, (_, index) => String(index + 2));
 }
 

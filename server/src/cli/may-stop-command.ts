@@ -32,8 +32,8 @@ export const mayStopCommand = command({
   async run({ env, terminal, stopped, options }) {
     const data = dataDirectory(env, options.data);
     const judge = (cluster: ClusterStatus) =>
-      (options.zone ? placeProblem(cluster, 'zone') : undefined) ??
-      (options.machine ? placeProblem(cluster, 'machine') : undefined) ??
+      (options.zone ? machineOrZoneProblem(cluster, 'zone') : undefined) ??
+      (options.machine ? machineOrZoneProblem(cluster, 'machine') : undefined) ??
       majorityProblem(cluster);
     const isAlone = !options.machine && !options.zone;
     const progress = progressLine(terminal);
@@ -85,7 +85,7 @@ async function problemAt(
  * all voters are up (even fewer than three) or the majority is already lost, because waiting would not help then.
  */
 function majorityProblem({ self, peers, groups }: ClusterStatus): string | undefined {
-  const away = awayOf(peers);
+  const away = unavailablePeers(peers);
   const needed = groups
     .flatMap(({ members }) => [members.voters, members.outgoing])
     .filter((voters) => voters.includes(self.id))
@@ -103,7 +103,10 @@ function majorityProblem({ self, peers, groups }: ClusterStatus): string | undef
  * Returns the reason why this node's whole machine or zone must not stop, or undefined if every group would keep its
  * majority.
  */
-function placeProblem(cluster: ClusterStatus, scope: 'machine' | 'zone'): string | undefined {
+function machineOrZoneProblem(
+  cluster: ClusterStatus,
+  scope: 'machine' | 'zone',
+): string | undefined {
   const { self, peers, groups } = cluster;
   const placeOf = scope === 'machine' ? machineOf : ({ zone }: Place) => zone;
   const place = placeOf(self);
@@ -111,7 +114,7 @@ function placeProblem(cluster: ClusterStatus, scope: 'machine' | 'zone'): string
   const stopping = allNodes(cluster).filter((node) => {
     return place === undefined || (placeOf(node) ?? place) === place;
   });
-  const away = awayOf(peers).filter((node) => !stopping.includes(node));
+  const away = unavailablePeers(peers).filter((node) => !stopping.includes(node));
   const gone = new Set([...stopping, ...away].map(({ id }) => id));
   const isSafe = groups.every(({ members: { voters, outgoing } }) => {
     const keepsMajority = (ids: readonly string[]) => {
@@ -127,7 +130,7 @@ function placeProblem(cluster: ClusterStatus, scope: 'machine' | 'zone'): string
   return operatorMessage('CLI_MAJORITY_NEEDED', words);
 }
 
-function awayOf(peers: ClusterStatus['peers']): readonly NodeInfo[] {
+function unavailablePeers(peers: ClusterStatus['peers']): readonly NodeInfo[] {
   return peers.filter((peer) => !peer.connected || peer.isBehind).map(({ node }) => node);
 }
 

@@ -14,8 +14,8 @@ import { readMailboxSizes } from '../mailbox/settings.ts';
 import { operatorMessage } from '../operator-errors.ts';
 import { BackupProgress, sizeOf } from './backup-progress.ts';
 
-const DAMAGED_NAMED_MAX = 10;
-const LARGEST_NAMED_MAX = 5;
+const DAMAGED_LISTED_MAX = 10;
+const LARGEST_LISTED_MAX = 5;
 /**
  * The account id that operators see is the account's slot followed by this many hex digits. The names of backup objects
  * lack the slot, so only these digits are shown.
@@ -71,7 +71,7 @@ class Sizes {
     const largest = (of: Map<string, number>) =>
       [...of]
         .sort(([, a], [, b]) => b - a)
-        .slice(0, LARGEST_NAMED_MAX)
+        .slice(0, LARGEST_LISTED_MAX)
         .map(([key, bytes]) => `${sizeOf(bytes).padStart(10)}  ${key}`);
     if (this.#pools.size === 0) return [];
     return [
@@ -144,7 +144,7 @@ async function readMirror(
         await take?.(name, data);
         [count, bytes] = [count + 1, bytes + data.length];
         progress.show(what, bytes);
-      } else if (damaged++ < DAMAGED_NAMED_MAX) named.push(`  ${join(mirror, name)}`);
+      } else if (damaged++ < DAMAGED_LISTED_MAX) named.push(`  ${join(mirror, name)}`);
     }
   } finally {
     progress.clear();

@@ -4,7 +4,7 @@ import { dirname, join, resolve } from 'node:path';
 import { command, type Environment, UsageError } from '@rockpool/cli';
 import { restoreCluster } from '@rockpool/cluster';
 import { CLUSTER_VERSION } from '@rockpool/protocol';
-import { keepBackupKey } from '../backup/cluster-backup-key.ts';
+import { storeBackupKey } from '../backup/cluster-backup-key.ts';
 import { graceOpening } from '../backup/grace-opening.ts';
 import { openBackup } from '../backup/open-backup.ts';
 import { nodeDirectory, SINGLE_NODE } from '../node-directory.ts';
@@ -65,7 +65,7 @@ export const restoreCommand = command({
         ...graceOpening(graceMs),
         onProgress: (what, bytes) => progress.show(what, bytes),
       });
-      if (publicKey !== undefined) for (const each of dataDirs) keepBackupKey(each, publicKey);
+      if (publicKey !== undefined) for (const each of dataDirs) storeBackupKey(each, publicKey);
       progress.clear();
       terminal.out(`Made cluster ${clusterId} of ${countOf(nodes)} in ${data} from ${file}.`);
       if (graceMs > 0) terminal.error(graceMessage(graceMs));

@@ -9,7 +9,7 @@ import { statusText } from './status-text.ts';
 
 /** The STUN server runs on this machine, so it counts as down if it takes longer than this to answer. */
 const STUN_TIMEOUT_MS = 1_000;
-const OWN_ADDRESS = new Map([
+const LOOPBACK_FOR_WILDCARD = new Map([
   ['0.0.0.0', '127.0.0.1'],
   ['::', '::1'],
 ]);
@@ -44,6 +44,6 @@ export const statusCommand = command({
 
 /** Probes the local STUN server. Callers must read its request counters first, or they would include this probe. */
 async function isAnswering({ addresses: [address = ''], port }: StunStatus): Promise<boolean> {
-  const host = OWN_ADDRESS.get(address) ?? address;
+  const host = LOOPBACK_FOR_WILDCARD.get(address) ?? address;
   return (await probeStun({ host, port, timeoutMs: STUN_TIMEOUT_MS })).ok;
 }

@@ -98,7 +98,7 @@ export function statusText(view: StatusView): string {
   lines.push(
     ...(everyGroup ? groups.map((group) => [group]) : groupsByState(cluster)).flatMap(render),
   );
-  lines.push(...leaderlessLines(cluster), nextLine(status));
+  lines.push(...leaderlessLines(cluster), nextStepLine(status));
   return lines.join('\n');
 }
 
@@ -106,7 +106,7 @@ function placeText({ machine, zone }: Place): string {
   return `${machine === undefined ? '' : `  machine ${machine}`}${zone === undefined ? '' : `  zone ${zone}`}`;
 }
 
-function nextLine(status: NodeStatus): string {
+function nextStepLine(status: NodeStatus): string {
   const steps = nextSteps(status);
   // Without a quorum, this node cannot know whether other machines have copies of the mailbox's data.
   const hasQuorum = status.cluster.groups.some(({ leader }) => leader !== undefined);

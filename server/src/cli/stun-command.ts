@@ -2,7 +2,7 @@
 
 import { command, type Environment, readPort, UsageError } from '@rockpool/cli';
 import { StunError, startStunServer } from '@rockpool/stun';
-import { offerStunCounters } from '../health/stun-counters.ts';
+import { serveStunCounters } from '../health/stun-counters.ts';
 import { textOf } from '../observability/log-format.ts';
 import { type LogFormat, Problem, parseLogFormat } from '../setting-values.ts';
 
@@ -47,7 +47,7 @@ export const stunCommand = command({
         ...(alternate === undefined ? {} : { alternatePort: readPort(alternate) }),
         logger,
       });
-      const stopOffer = await offerStunCounters(env, server, logger);
+      const stopOffer = await serveStunCounters(env, server, logger);
       terminal.out(`STUN answers on port ${server.port} of ${server.addresses.join(', ')}`);
       await stopped;
       stopOffer();

@@ -10,7 +10,7 @@ import {
 import { isAllInOne } from '../launcher/machine/machine-settings.ts';
 import { printProblems } from './config-command.ts';
 
-const declared = command({
+const baseUpCommand = command({
   name: 'up',
   summary: 'runs a complete Rockpool on this machine',
   forms: [
@@ -39,11 +39,11 @@ const declared = command({
 });
 
 export const upCommand: Subcommand = {
-  ...declared,
+  ...baseUpCommand,
   async run(context) {
     // Without `--`, npm takes an option for itself and passes on only its value. This is checked before parsing, which
     // would report that value as a stray argument.
     refuseOptionsKeptByNpm(context.env);
-    return declared.run(context);
+    return baseUpCommand.run(context);
   },
 };

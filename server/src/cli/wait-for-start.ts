@@ -13,7 +13,7 @@ const POLL_MS = 250;
 const PROGRESS_EVERY_MS = 15_000;
 
 /** The state of the node that a command waits for. `answering` is enough if the command works without a majority. */
-type Need = 'ready' | 'answering';
+type RequiredNodeState = 'ready' | 'answering';
 
 /**
  * Works like runningNodeDirectory, but first waits for a starting node. If the wait times out, a directory is returned
@@ -22,7 +22,7 @@ type Need = 'ready' | 'answering';
 export async function startedNodeDirectory(
   { env, terminal, stopped }: Pick<CommandContext, 'env' | 'terminal' | 'stopped'>,
   option: string | undefined,
-  need: Need,
+  need: RequiredNodeState,
   about: readonly string[] = [],
 ): Promise<string> {
   const directories = nodeDirectories(env, option);
@@ -45,7 +45,7 @@ export async function startedNodeDirectory(
   return runningNodeDirectory(env, option, about);
 }
 
-async function phaseOf(dataDir: string, need: Need) {
+async function phaseOf(dataDir: string, need: RequiredNodeState) {
   if (!(await isInitialised(dataDir))) return (await isStarting(dataDir)) ? 'starting' : 'no node';
   const answers = await takesCommands(dataDir);
   if (answers && need === 'answering') return 'started';

@@ -17,7 +17,7 @@ const TIMEOUT_MS = 600_000;
  * The command gives up after this many polls in which no standby was copying the mailbox's data. A standby that has
  * just started needs a moment to reach the active mailbox.
  */
-const FAULTY_POLLS_MAX = 30;
+const POLLS_WITHOUT_COPYING_MAX = 30;
 
 export interface Departure {
   readonly data: string;
@@ -55,7 +55,7 @@ export async function watchDeparture(departure: Departure): Promise<number> {
     for (let faulty = 0; ; ) {
       const onlyCopy = findOnlyCopy();
       if (!onlyCopy?.hasStandby && !onlyCopy?.isFormer) break;
-      if (isStopped || (!onlyCopy.isCopied && ++faulty > FAULTY_POLLS_MAX))
+      if (isStopped || (!onlyCopy.isCopied && ++faulty > POLLS_WITHOUT_COPYING_MAX))
         return fail(refusalFor(onlyCopy));
       progress.say(onlyCopy.words);
       status = await setTimeout(POLL_INTERVAL_MS).then(() => askStatus(data));

@@ -32,7 +32,7 @@ import { type Appended, type CommandContext, submitCommand } from './command-con
 import { offerChainEntries } from './offer-chain-entries.ts';
 import { readPiece, sendPieces } from './send-evidence.ts';
 
-const OTHER_HEAD = refuse(
+const STALE_AUTHOR_HEAD = refuse(
   'CHAIN_STALE',
   "the link does not cite the newest head of its author's chain",
 );
@@ -81,7 +81,7 @@ async function appendUserChainEntry(
   }
   const early = refusalInGrace(grace, state, opened.value.hash, context.nowMs());
   if (early !== undefined) return early;
-  const tooMany = await refusalAboveDevices(context, state, opened.value);
+  const tooMany = await refusalOverDeviceLimit(context, state, opened.value);
   if (tooMany !== undefined) return tooMany;
   return submitCommand(context, ref[0], { kind: 'appendUserLink', ref, envelope });
 }
@@ -90,7 +90,7 @@ async function appendUserChainEntry(
  * Enforces the operator's limit on devices. Temporary devices are always allowed, so that somebody who has lost all
  * devices can sign in and remove the lost devices.
  */
-async function refusalAboveDevices(
+async function refusalOverDeviceLimit(
   { view, nowMs }: CommandContext,
   state: UserState | undefined,
   { statement, seq }: OpenUserEnvelope,
@@ -207,7 +207,7 @@ async function proposePoolChainEntry(
   const refusal = refusalForPoolChainEntry(context, state, account.state, author, envelope);
   // In two cases the entry is submitted anyway, and the state machine decides. CHAIN_CONFLICT may be a retry of an
   // entry that is already appended. An entry that cites an older head of its author's chain can be checked only there.
-  const isLeftToApply = refusal === OTHER_HEAD || refusal?.code === 'CHAIN_CONFLICT';
+  const isLeftToApply = refusal === STALE_AUTHOR_HEAD || refusal?.code === 'CHAIN_CONFLICT';
   if (refusal !== undefined && !isLeftToApply) return refusal;
   const range = { user: author.user, from: (known?.seq ?? -1) + 1, last: author.head[0] };
   const piece = await readPiece(context, range);
@@ -240,7 +240,7 @@ function refusalForPoolChainEntry(
   author: OpenPoolEnvelope['author'],
   envelope: Bytes,
 ): Refusal | undefined {
-  if (user === undefined || !equalBytes(user.head, author.head[1])) return OTHER_HEAD;
+  if (user === undefined || !equalBytes(user.head, author.head[1])) return STALE_AUTHOR_HEAD;
   const validated = validatePoolChainEntry(state, envelope, context.nowMs(), user);
   const checked = mayAppend(validated, context.cluster.clusterVersion);
   if (!checked.ok) return checked;

@@ -18,7 +18,7 @@ import { withCluster } from './cluster-refusal.ts';
 import type { CommandContext } from './command-context.ts';
 import { type ReadRights, readChain } from './read-chain.ts';
 
-type Asked = Extract<ClientFrame, { type: 'chains' }>['chains'][number];
+type RequestedChain = Extract<ClientFrame, { type: 'chains' }>['chains'][number];
 type Compared = Omit<Extract<ServerFrame, { type: 'chains' }>, 're'>;
 
 /** Chains are read in groups of this size, so that other clients' requests can run between the groups. */
@@ -31,11 +31,11 @@ const NO_PAGE: ChainPage = { links: [], more: false };
 export function compareChains(
   context: CommandContext,
   reader: ReadRights & { readonly user: Ref },
-  chains: readonly Asked[],
+  chains: readonly RequestedChain[],
 ): Promise<Result<Compared>> {
   return withCluster<Compared>(async () => {
-    const sharesPool = await sharingWith(context, reader.user, reader.pools);
-    const read = async ([chain, ref, [head]]: Asked): Promise<ChainPage | undefined> => {
+    const sharesPool = await createSharesPoolCheck(context, reader.user, reader.pools);
+    const read = async ([chain, ref, [head]]: RequestedChain): Promise<ChainPage | undefined> => {
       const from = head?.[0] ?? 0;
       // Only the chains of users who share a pool with the reader are answered here. Finding out how much of any other
       // user's chain is visible means reading all the reader's pools, so the client must fetch each such chain
@@ -80,7 +80,7 @@ export function compareChains(
   });
 }
 
-async function sharingWith({ view }: CommandContext, user: Ref, known: readonly Ref[]) {
+async function createSharesPoolCheck({ view }: CommandContext, user: Ref, known: readonly Ref[]) {
   const own = toHex(user[1]);
   const pools = [...known, ...(await view.poolsOf(user))];
   const all = new Set(await Promise.all(pools.map((pool) => view.poolMembers(pool))));
@@ -93,7 +93,7 @@ async function sharingWith({ view }: CommandContext, user: Ref, known: readonly 
 
 function endsAtHead(
   { links: [chainEntry, next], more }: ChainPage,
-  [chain, , [head]]: Asked,
+  [chain, , [head]]: RequestedChain,
 ): boolean {
   if (head === undefined || chainEntry === undefined || next !== undefined || more) return false;
   const peeked = (chain === 'user' ? peekUserStatement : peekPoolStatement)(chainEntry.envelope);

@@ -55,12 +55,12 @@ export function lateOffer(
       if (!opened.ok) return opened;
       offered.push({ link: chainEntry, opened: opened.value });
     }
-    if ((await unknownAmong(context, frame, offered)).length === 0) return NOTHING_NEW;
+    if ((await skipKnownEntries(context, frame, offered)).length === 0) return NOTHING_NEW;
     // This node may only be lagging behind, so it checks again after a barrier.
     await context.cluster.barrier(frame.ref[0]);
     if ((await context.view.branches(frame.ref)) !== undefined)
       return refuse('CHAIN_GRACE', 'a branch of the chain has not been chosen yet');
-    const lost = await unknownAmong(context, frame, offered);
+    const lost = await skipKnownEntries(context, frame, offered);
     for (const [at, first] of lost.entries()) {
       if (!(await isGenuine(context, frame, first))) return ENTRIES_UNKNOWN;
       const isAppended = await appendIfRevoking(context, frame, first);
@@ -87,7 +87,7 @@ async function hashAt(
 }
 
 /** Skips the leading entries that the cluster knows: those in the chain, or in a history that it has rejected. */
-async function unknownAmong(
+async function skipKnownEntries(
   context: CommandContext,
   frame: OfferFrame,
   offered: readonly Offered[],

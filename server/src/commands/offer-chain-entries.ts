@@ -64,7 +64,7 @@ async function offerUser(context: CommandContext, grace: GraceRow, frame: OfferF
     }
   }
   const base = parent && (await userBase(context, current, ref, parent));
-  if (parent !== undefined && base === undefined) return refuseUnconnected(context, frame);
+  if (parent !== undefined && base === undefined) return refuseUnusableParent(context, frame);
   const checked = validateUserBranch(base, chainEntries, branchContext(context, grace));
   if (!checked.ok) return checked;
   if (await isKnown(context, ref, checked.value.entries)) return accept(undefined);
@@ -107,7 +107,7 @@ async function offerPool(context: CommandContext, grace: GraceRow, frame: OfferF
   const { view, verify } = context;
   const base = await poolBase(context, ref, parent);
   if (parent === undefined ? base !== undefined : base === undefined) {
-    return refuseUnconnected(context, frame);
+    return refuseUnusableParent(context, frame);
   }
   const founder =
     parent === undefined ? await checkFounder(context, ref, chainEntries) : accept({});
@@ -178,7 +178,7 @@ function branchContext({ cluster, nowMs }: CommandContext, grace: GraceRow) {
  * Returns the refusal for entries whose parent is neither the chain's head nor an entry that a client has returned.
  * CHAIN_STALE tells the client that the cluster has newer entries, which it should fetch.
  */
-async function refuseUnconnected(
+async function refuseUnusableParent(
   { view }: CommandContext,
   { chain, ref, links: [first], parent }: OfferFrame,
 ): Promise<Refusal> {

@@ -52,7 +52,7 @@ export async function authorsOfOffer(
   const states = new Map<string, UserState | undefined>();
   const kept = (user: Bytes) => states.get(toHex(user));
   const evidence: StoredChainEntry[] = [];
-  for (const { user, head } of newestCited(chainEntries)) {
+  for (const { user, head } of newestCitedHeads(chainEntries)) {
     const [state, account] = await Promise.all([view.memberEvidence(ref, user), view.user(user)]);
     states.set(toHex(user[1]), state);
     const known = base?.authors.find((author) => equalRefs(author.ref, user)) ?? state;
@@ -73,9 +73,14 @@ export async function authorsOfOffer(
       time: lostChainEntryTime(grace, chainEntry.time, nowMs()),
     }));
     evidence.push(...held.value, ...lost);
-    if (range.from + held.value.length > range.last && fits(evidence)) continue;
+    if (range.from + held.value.length > range.last && fitsOneCommand(evidence)) continue;
     const [chainEntry, second] = chainEntries;
-    if (chainEntry === undefined || second !== undefined || account === undefined || !fits(lost))
+    if (
+      chainEntry === undefined ||
+      second !== undefined ||
+      account === undefined ||
+      !fitsOneCommand(lost)
+    )
       return TOO_LONG;
     const first = await earlierState(context, account, range.last);
     return accept({ kept, first, evidence: lost, ahead: { envelope: chainEntry.envelope, range } });
@@ -83,14 +88,14 @@ export async function authorsOfOffer(
   return accept({ kept, evidence });
 }
 
-const fits = (evidence: readonly StoredChainEntry[]) =>
+const fitsOneCommand = (evidence: readonly StoredChainEntry[]) =>
   firstPiece(evidence).length === evidence.length;
 
 /**
  * Returns each author once, with the head that the author's last entry cites. Unreadable entries are skipped here and
  * refused by validation.
  */
-function newestCited(chainEntries: readonly StoredChainEntry[]): Iterable<Author> {
+function newestCitedHeads(chainEntries: readonly StoredChainEntry[]): Iterable<Author> {
   const cited = new Map<string, Author>();
   for (const { envelope } of chainEntries) {
     const opened = peekPoolStatement(envelope);

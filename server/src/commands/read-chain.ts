@@ -39,7 +39,7 @@ export function readChain(
     if (fresh === 1) await context.cluster.barrier(ref[0]);
     const sight = await (chain === 'user'
       ? visibleRangeOfUser(context, reader, ref)
-      : lastOfPool(context, reader, ref).then((seq) => ({ ...NOTHING_VISIBLE, seq })));
+      : lastVisiblePoolSeq(context, reader, ref).then((seq) => ({ ...NOTHING_VISIBLE, seq })));
     const page = sight.seq < 0 ? undefined : await context.view.page(chain, ref, from);
     if (page === undefined) {
       return refuse('CHAIN_UNKNOWN', 'the chain is unknown or not visible to this user');
@@ -73,13 +73,17 @@ const NOTHING_VISIBLE: VisibleRange = { seq: NOTHING, timeMs: NOTHING };
  * The tolerance for comparing log times of a user's chain and a pool's chain. The chains are in different shards, whose
  * times come from the clocks of different leaders.
  */
-const SHARDS_APART_MS = 3_600_000;
+const SHARD_CLOCK_SKEW_MS = 3_600_000;
 
 /**
  * Returns the seq of the last chain entry that the client may see. Former members see the pool's chain up to the entry
  * that ended their membership.
  */
-async function lastOfPool(context: CommandContext, reader: ReadRights, pool: Ref): Promise<number> {
+async function lastVisiblePoolSeq(
+  context: CommandContext,
+  reader: ReadRights,
+  pool: Ref,
+): Promise<number> {
   if (reader.proved.some((proved) => equalRefs(proved, pool))) return ALL;
   if (reader.user === undefined) return NOTHING;
   const members = await context.view.poolMembers(pool);
@@ -145,5 +149,5 @@ async function visibleRangeFromFormerPool(
   // `userHead` is the newest entry of the other user's chain that the pool cites. It is not used if the reader left
   // first, because it may date from after the reader left.
   const seq = met.endedSeq <= last ? met.userHead[0] : 0;
-  return { seq, timeMs: (end?.time ?? 0) + SHARDS_APART_MS };
+  return { seq, timeMs: (end?.time ?? 0) + SHARD_CLOCK_SKEW_MS };
 }

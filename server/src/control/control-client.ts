@@ -27,7 +27,7 @@ import {
   type TokenAnswer,
   writeOperator,
 } from './control-messages.ts';
-import { waitingWords } from './start-signal.ts';
+import { askWhatNodeAwaits } from './start-signal.ts';
 
 const ANSWER_TIMEOUT_MS = 15_000;
 
@@ -252,7 +252,7 @@ function refusalMessage({ code, detail }: Extract<ControlAnswer, { ok: false }>)
 
 function connect(dataDir: string): Promise<Socket> {
   return connectLocally(join(dataDir, CONTROL_SOCKET)).catch(async (error: unknown) => {
-    const waiting = await waitingWords(dataDir);
+    const waiting = await askWhatNodeAwaits(dataDir);
     if (waiting === '') throw unreachable(whyUnreachable(dataDir, error));
     const words = `This node has no data, and waits. ${waiting}`;
     throw new ControlError('NODE_UNREACHABLE', operatorMessage('NODE_WAITING', words));

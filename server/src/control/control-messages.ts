@@ -51,7 +51,7 @@ export type ControlRequest =
   | { readonly op: 'replace'; readonly former: string; readonly node: string };
 
 /** These requests change nothing, so they are not written to the audit log. */
-const READS: ReadonlySet<ControlRequest['op']> = new Set([
+const READ_ONLY_OPS: ReadonlySet<ControlRequest['op']> = new Set([
   'status',
   'facts',
   'peers',
@@ -61,7 +61,7 @@ const READS: ReadonlySet<ControlRequest['op']> = new Set([
 ]);
 
 export function isMutatingRequest({ op }: ControlRequest): boolean {
-  return !READS.has(op);
+  return !READ_ONLY_OPS.has(op);
 }
 
 /** Lists the fields of each request. All values are strings. */

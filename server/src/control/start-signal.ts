@@ -26,19 +26,19 @@ export async function signalStart(dataDir: string, waitsFor = () => ''): Promise
 }
 
 /** Returns the text in which a node without data says what it is waiting for, or an empty string if there is no such node. */
-export async function waitingWords(dataDir: string): Promise<string> {
+export async function askWhatNodeAwaits(dataDir: string): Promise<string> {
   const socket = await connectLocally(join(dataDir, START_SOCKET)).catch(() => undefined);
   socket?.setTimeout(ANSWER_MS_MAX, () => socket.destroy());
   return socket === undefined ? '' : text(socket).catch(() => '');
 }
 
 export function isStarting(dataDir: string): Promise<boolean> {
-  return mayListen(join(dataDir, START_SOCKET));
+  return mayBeListening(join(dataDir, START_SOCKET));
 }
 
 /** Also returns true for a node that hangs, or whose socket this user may not open. */
 export function takesCommands(dataDir: string): Promise<boolean> {
-  return mayListen(join(dataDir, CONTROL_SOCKET));
+  return mayBeListening(join(dataDir, CONTROL_SOCKET));
 }
 
 /** Returns false only if the operating system says that no node is listening. */
@@ -46,7 +46,7 @@ export async function mayBeRunning(dataDir: string): Promise<boolean> {
   return (await isStarting(dataDir)) || takesCommands(dataDir);
 }
 
-async function mayListen(path: string): Promise<boolean> {
+async function mayBeListening(path: string): Promise<boolean> {
   try {
     (await connectLocally(path)).destroy();
     return true;

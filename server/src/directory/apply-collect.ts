@@ -15,7 +15,7 @@ import {
   refuse,
   userHandle,
 } from '@rockpool/protocol';
-import { authorFromPieces } from './apply-evidence.ts';
+import { authorFromAddedEvidence } from './apply-evidence.ts';
 import { genesisEvents, restorePoolGenesis, restoreUserGenesis } from './begin-lost-chain.ts';
 import {
   type BranchesRow,
@@ -74,7 +74,7 @@ export const collectUserChainEntries: Handler<UserOffer> = {
     const [, id] = ref;
     const row = rows(userStateKey(id));
     const current = row && userStateRow.decode(row);
-    const open = collectionOf(rows, id, current, context);
+    const open = requireGracePeriod(rows, id, current, context);
     if (!open.ok) return refused(open);
     const base = baseOf(rows, command, current, userStateRow.decode);
     if (!base.ok) return refused(base, current && headOf(current));
@@ -126,7 +126,7 @@ export const collectPoolChainEntries: Handler<PoolOffer> = {
     const [, id] = ref;
     const row = rows(poolStateKey(id));
     const current = row && poolStateRow.decode(row);
-    const open = collectionOf(rows, id, current, context);
+    const open = requireGracePeriod(rows, id, current, context);
     if (!open.ok) return refused(open);
     const before = current && { state: current, authors: [], head: current.head };
     const base = baseOf<PoolBranchState>(rows, command, before, poolBranchRow.decode);
@@ -142,7 +142,7 @@ export const collectPoolChainEntries: Handler<PoolOffer> = {
     };
     const opened = peekPoolStatement(chainEntries[0]?.envelope ?? NO_BYTES);
     const isHere = opened.ok && equalRefs(opened.value.pool, ref);
-    const first = isHere ? authorFromPieces(rows, opened.value) : undefined;
+    const first = isHere ? authorFromAddedEvidence(rows, opened.value) : undefined;
     const checked = validatePoolBranch(
       base.value,
       chainEntries,
@@ -173,7 +173,7 @@ interface Collection {
   readonly branches: BranchesRow | undefined;
 }
 
-function collectionOf(
+function requireGracePeriod(
   rows: Rows,
   id: Bytes,
   current: { readonly seq: number; readonly head: Bytes } | undefined,

@@ -64,7 +64,7 @@ export const addEvidence: Handler<CommandOf<'addEvidence'>> = {
     if (!admitted.ok) return refused(admitted);
     const keptRow = rows(memberEvidenceKey(id, user));
     const kept =
-      (isInGracePeriod ? authorFromPieces(rows, opened.value) : undefined) ??
+      (isInGracePeriod ? authorFromAddedEvidence(rows, opened.value) : undefined) ??
       base.value?.authors.find((known) => equalRefs(known.ref, cited.user)) ??
       (keptRow && userStateRow.decode(keptRow));
     const advanced = advanceTowards(kept, cited, evidence, ruleVersion);
@@ -83,7 +83,7 @@ export const addEvidence: Handler<CommandOf<'addEvidence'>> = {
 };
 
 /** Returns the author's state that `addEvidence` commands have built for this lost pool entry, if there were any. */
-export function authorFromPieces(
+export function authorFromAddedEvidence(
   rows: Rows,
   { pool, author, hash }: OpenPoolEnvelope,
 ): UserState | undefined {

@@ -67,7 +67,7 @@ export const settleChain: Handler<Settle> = {
       tip === undefined ? choiceByRule(root, branches) : choiceByOperator(tip, branches);
     if (choice === undefined) return refusedAs('CHAIN_CONFLICT', 'there is no such branch');
     if (choice.kind === 'open') return undecided(id, branches, choice.tips);
-    return adoptBranch(rows, command, branches, { root, tip: choice.tip });
+    return appendChosenBranch(rows, command, branches, { root, tip: choice.tip });
   },
 };
 
@@ -112,7 +112,7 @@ interface PathChainEntry {
   readonly link: StoredChainEntry;
 }
 
-function adoptBranch(
+function appendChosenBranch(
   rows: Rows,
   command: Settle,
   branches: BranchesRow,

@@ -50,8 +50,8 @@ const branchEntrySchema = map(
 export type BranchEntry = SchemaType<typeof branchEntrySchema> & BranchChainEntry;
 
 /** Describes a stored state by the hash of the newest chain entry that the state includes, and by its size. */
-const keptStateSchema = map({ hash: bytes(32), bytes: uint(BRANCH_BYTES_MAX) });
-export type KeptState = SchemaType<typeof keptStateSchema>;
+const storedBranchStateSchema = map({ hash: bytes(32), bytes: uint(BRANCH_BYTES_MAX) });
+export type StoredBranchState = SchemaType<typeof storedBranchStateSchema>;
 
 const branchesSchema = map(
   {
@@ -61,7 +61,7 @@ const branchesSchema = map(
     bytes: uint(BRANCH_BYTES_MAX),
     links: array(branchEntrySchema, BRANCH_ENTRIES_MAX),
     /** The newest state comes last. */
-    states: array(keptStateSchema, BRANCH_ENTRIES_MAX),
+    states: array(storedBranchStateSchema, BRANCH_ENTRIES_MAX),
   },
   /** `open` is set if the nodes find no winner. It has the last hash of each branch that the operator may choose. */
   { open: array(bytes(32), BRANCH_ENTRIES_MAX, 2) },

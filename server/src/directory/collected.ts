@@ -19,7 +19,7 @@ import {
   type BranchEntry,
   type BranchesRow,
   branchesRow,
-  type KeptState,
+  type StoredBranchState,
   tipsOf,
 } from './branch-rows.ts';
 import { branchChainEntryKey, branchesKey, branchStateKey } from './keys.ts';
@@ -76,7 +76,7 @@ export function collect(before: BranchesRow | undefined, offer: Offer): Result<r
  * Keeps the state at the end of every candidate history (branch). Intermediate states are needed only if a client forks
  * from them or resends entries, so only the newest of them are kept.
  */
-function statesToKeep(states: readonly KeptState[], chainEntries: readonly BranchEntry[]) {
+function statesToKeep(states: readonly StoredBranchState[], chainEntries: readonly BranchEntry[]) {
   const tips = new Set(tipsOf(chainEntries).map(toHex));
   const signers = new Map(chainEntries.map(({ hash, signers: [first] }) => [toHex(hash), first]));
   /** The total size of the branches' final states, by the first signer of each branch's last entry. */

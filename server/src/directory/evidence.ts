@@ -17,7 +17,7 @@ import {
 } from '@rockpool/protocol';
 import { withinClusterVersion } from './within-cluster-version.ts';
 
-export interface Evidence {
+export interface AdvancedAuthor {
   /** The author's account state after the command's entries have been applied. */
   readonly author: UserState;
   /** The signatures to verify, of the chain entries that the shard did not know yet. */
@@ -30,7 +30,7 @@ export function advanceAuthor(
   cited: Author,
   chainEntries: readonly StoredChainEntry[],
   clusterVersion: number,
-): Result<Evidence> {
+): Result<AdvancedAuthor> {
   const advanced = advanceTowards(kept, cited, chainEntries, clusterVersion);
   return advanced.ok && advanced.value.author.seq < cited.head[0]
     ? refuse('CHAIN_STALE', 'the evidence ends before the cited head')
@@ -43,7 +43,7 @@ export function advanceTowards(
   cited: Author,
   chainEntries: readonly StoredChainEntry[],
   clusterVersion: number,
-): Result<Evidence> {
+): Result<AdvancedAuthor> {
   let state = kept;
   const checks: SignatureCheck[] = [];
   for (const chainEntry of chainEntries) {
@@ -71,7 +71,7 @@ function nextState(
   state: UserState | undefined,
   chainEntry: StoredChainEntry,
   clusterVersion: number,
-): Result<Evidence> {
+): Result<AdvancedAuthor> {
   const peeked = peekUserStatement(chainEntry.envelope);
   if (!peeked.ok) return peeked;
   const { seq, hash } = peeked.value;

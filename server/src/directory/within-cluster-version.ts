@@ -13,12 +13,12 @@ import {
 } from '@rockpool/protocol';
 
 /** From this cluster version on, nodes reserve the last part of a chain's capacity for revocations. */
-const RESERVING_CLUSTER_VERSION = 2;
+const REVOCATION_RESERVE_CLUSTER_VERSION = 2;
 /**
  * From this cluster version on, a new `pool.end` (a removal) must have version 2. Version 1 does not override the log
  * ends that the removed member has declared earlier, so those would stay in force.
  */
-const PLAIN_END_CLUSTER_VERSION = 4;
+const POOL_END_V2_CLUSTER_VERSION = 4;
 
 export function withinClusterVersion<ChainEntry extends { readonly clusterVersion: number }>(
   checked: Result<ChainEntry>,
@@ -37,9 +37,9 @@ export function mayAppend<
   ChainEntry extends ValidatedChainEntry<UserState | PoolState, UserStatement | PoolStatement>,
 >(checked: Result<ChainEntry>, clusterVersion: number): Result<ChainEntry> {
   const within = withinClusterVersion(checked, clusterVersion);
-  if (!within.ok || clusterVersion < RESERVING_CLUSTER_VERSION) return within;
+  if (!within.ok || clusterVersion < REVOCATION_RESERVE_CLUSTER_VERSION) return within;
   const { kind, v } = within.value.statement;
-  if (kind === 'pool.end' && v === 1 && clusterVersion >= PLAIN_END_CLUSTER_VERSION)
+  if (kind === 'pool.end' && v === 1 && clusterVersion >= POOL_END_V2_CLUSTER_VERSION)
     return refuse('CHAIN_MALFORMED', 'a new pool.end must have version 2');
   return checkReservedSpace(within.value) ?? within;
 }

@@ -45,7 +45,7 @@ export function machineOf({ peerAddress, machine }: NodeInfo & Place): string {
 }
 
 /** Returns the documentation page that describes the steps after a loss of data in this kind of deployment. */
-function pageOf(cluster: ClusterStatus, onOneMachine: string): string {
+function dataLossPageOf(cluster: ClusterStatus, onOneMachine: string): string {
   if (machineCount(cluster) > 1) return 'docs/operating/machines.md, "Lost data"';
   const isInCompose = IN_COMPOSE.test(cluster.self.peerAddress);
   return isInCompose ? COMPOSE_LOSS_PAGE : onOneMachine;
@@ -67,12 +67,12 @@ function absentNodesStep({ ready, cluster }: NodeStatus): Step | undefined {
     ? {
         tone: 'bad',
         words,
-        remedy: `${start} replace ${it} (${pageOf(cluster, 'docs/operating/operations.md')}).`,
+        remedy: `${start} replace ${it} (${dataLossPageOf(cluster, 'docs/operating/operations.md')}).`,
       }
     : {
         tone: 'bad',
         words: `${words}, and changes are refused`,
-        remedy: `${start} see ${pageOf(cluster, 'docs/operating/backup.md')}.`,
+        remedy: `${start} see ${dataLossPageOf(cluster, 'docs/operating/backup.md')}.`,
       };
 }
 
@@ -82,7 +82,7 @@ function lostData(cluster: ClusterStatus): Step | undefined {
   return {
     tone: 'bad',
     words: `node ${name} has lost data`,
-    remedy: `Replace it (${pageOf(cluster, 'docs/operating/operations.md')}).`,
+    remedy: `Replace it (${dataLossPageOf(cluster, 'docs/operating/operations.md')}).`,
   };
 }
 

@@ -13,7 +13,7 @@ const CONNECTIONS_MIN = 1_000;
 /** A healthy hard disk confirms a write within about 50 ms. */
 const SYNC_MAX_MS = 200;
 /** A disk is called slow only after this many writes, because with fewer, one slow write sets the 99th percentile. */
-const SYNCS_JUDGED_MIN = 200;
+const SYNC_SAMPLES_MIN = 200;
 /** The disk counts as filling up when less than this multiple of the minimum is free. */
 const FREE_FACTOR = 4;
 const MEGABYTE = 1_000_000;
@@ -97,7 +97,7 @@ function diskSpeed({ status: { cluster } }: NodeFacts): Finding {
   const { p99Ms, batches } = cluster.syncs;
   const words = `the disk confirms 99 % of the writes within ${p99Ms.toFixed(1)} ms`;
   if (p99Ms <= SYNC_MAX_MS) return { check: 'disk', tone: 'good', words };
-  if (batches < SYNCS_JUDGED_MIN) {
+  if (batches < SYNC_SAMPLES_MIN) {
     const remedy = `Ask again later: it has had only ${batches} writes.`;
     return { check: 'disk', tone: 'unknown', words, remedy };
   }

@@ -18,7 +18,7 @@ const CHECKS = {
  * The words that precede a service's URL in a finding. For the public URL they name the reverse proxy, because a node
  * in a container may have reached the proxy internally, which does not prove that the URL works from outside.
  */
-const NAMES: Partial<Record<ServiceHealth['kind'], string>> = {
+const URL_PREFIXES: Partial<Record<ServiceHealth['kind'], string>> = {
   'front-door': 'the reverse proxy of ',
   mailbox: 'the mailbox at ',
   standby: 'the standby mailbox at ',
@@ -65,12 +65,20 @@ export function serviceFindings({
     if (state === 'down' && service.trouble && service.fault !== 'cutOff') return [];
     if (state === 'down') return { check, tone: 'bad', ...faultOf(service) };
     if (copiedPercent < 100)
-      return { check, tone: 'good', words: `${NAMES.standby}${url} has copied ${copiedPercent} %` };
+      return {
+        check,
+        tone: 'good',
+        words: `${URL_PREFIXES.standby}${url} has copied ${copiedPercent} %`,
+      };
     if (service.copiedPercent)
-      return { check, tone: 'good', words: `${NAMES.standby}${url} answers, and has a whole copy` };
+      return {
+        check,
+        tone: 'good',
+        words: `${URL_PREFIXES.standby}${url} answers, and has a whole copy`,
+      };
     if (state === 'up') {
-      const asked = `${NAMES[kind] ?? ''}${url}`;
-      const words = endMs === undefined ? `${asked} answers` : endOf(url, endMs);
+      const asked = `${URL_PREFIXES[kind] ?? ''}${url}`;
+      const words = endMs === undefined ? `${asked} answers` : certificateExpiryText(url, endMs);
       return { check, tone: 'good', words };
     }
     return {
@@ -124,7 +132,7 @@ export function healthFindings({
     ]);
   return said.map(([words, remedy]) => ({
     ...{ check: 'mailbox', tone: 'bad', remedy },
-    words: `${NAMES[kind]}${url} ${words}`,
+    words: `${URL_PREFIXES[kind]}${url} ${words}`,
   }));
 }
 
@@ -156,7 +164,7 @@ function faultOf({
       };
     case 'standby': {
       const [words, remedy] = STANDBY_FAULTS[fault ?? 'silent'];
-      return { words: `${NAMES.standby}${url} ${words}`, remedy };
+      return { words: `${URL_PREFIXES.standby}${url} ${words}`, remedy };
     }
     case 'stun':
       return { words: `the STUN server ${url} does not answer`, remedy };
@@ -171,13 +179,15 @@ function faultOf({
     case 'certificate':
       return {
         words:
-          endMs === undefined ? `the certificate of ${url} is for another name` : endOf(url, endMs),
+          endMs === undefined
+            ? `the certificate of ${url} is for another name`
+            : certificateExpiryText(url, endMs),
         remedy:
           'The log of the reverse proxy says why it gets no new certificate. If you provide it yourself, renew its files.',
       };
   }
 }
 
-function endOf(url: string, endMs: number): string {
+function certificateExpiryText(url: string, endMs: number): string {
   return `the last day of the certificate of ${url} is ${new Date(endMs).toISOString().slice(0, 10)}`;
 }

@@ -4,7 +4,7 @@
 import { Readable } from 'node:stream';
 import { type InitNode, initCluster, NodeError, restoreCluster } from '@rockpool/cluster';
 import { CLUSTER_VERSION, GRACE_MAX_MS } from '@rockpool/protocol';
-import { keepBackupKey } from '../backup/cluster-backup-key.ts';
+import { storeBackupKey } from '../backup/cluster-backup-key.ts';
 import { graceOpening } from '../backup/grace-opening.ts';
 import { openBackup } from '../backup/open-backup.ts';
 
@@ -33,7 +33,7 @@ export async function foundCluster(dataDir: string, node: InitNode, order: strin
     ruleVersion: CLUSTER_VERSION,
     ...graceOpening(graceMs),
   });
-  if (publicKey !== undefined) keepBackupKey(dataDir, publicKey);
+  if (publicKey !== undefined) storeBackupKey(dataDir, publicKey);
 }
 
 function decodeOrder(order: string): Restoring {

@@ -47,9 +47,9 @@ export class ServiceWatch {
    * The services that have answered since this node started, which proves that a route to them exists. Each answer adds
    * two keys: the URL alone, and the URL followed by the IP address that answered.
    */
-  readonly #reached = new Set<string>();
+  readonly #everAnswered = new Set<string>();
   readonly #mailboxes: () => readonly ServiceHealth[];
-  #found: readonly ServiceHealth[] = [];
+  #lastResults: readonly ServiceHealth[] = [];
 
   /**
    * `mailboxes` returns the mailboxes that send heartbeats. A single mailbox sends no heartbeats, and is checked
@@ -72,7 +72,7 @@ export class ServiceWatch {
     const { publicOrigin, stunUrls, turn } = this.#settings.config;
     const of = (kind: ServiceHealth['kind'], urls: readonly string[]) =>
       [...new Set(urls)].map((url): ServiceHealth => {
-        const found = this.#found.find((each) => each.kind === kind && each.url === url);
+        const found = this.#lastResults.find((each) => each.kind === kind && each.url === url);
         return found ?? { kind, url, state: 'unknown' };
       });
     // An origin without HTTPS is a test setup on localhost, which needs no reverse proxy.
@@ -83,13 +83,15 @@ export class ServiceWatch {
       ...of('certificate', secure),
       ...of('stun', stunUrls),
       ...of('relay', turn.urls),
-      ...(mailboxes.length > 0 ? mailboxes : this.#found.filter(({ kind }) => kind === 'mailbox')),
+      ...(mailboxes.length > 0
+        ? mailboxes
+        : this.#lastResults.filter(({ kind }) => kind === 'mailbox')),
     ];
   }
 
   /** Returns true if this address of a STUN server or relay is known to be dead. */
   readonly isSilent = (url: string, address: string): boolean =>
-    this.#found.some((found) => found.url === url && found.silent?.includes(address));
+    this.#lastResults.some((found) => found.url === url && found.silent?.includes(address));
 
   /** Returns a function that stops the checks. */
   start(failed: (error: unknown) => void): () => void {
@@ -97,7 +99,7 @@ export class ServiceWatch {
     let isStopped = false;
     const round = async () => {
       await this.check().catch((error) => {
-        this.#found = [];
+        this.#lastResults = [];
         failed(error);
       });
       if (!isStopped) timer = setTimeout(round, CHECK_EVERY_MS).unref();
@@ -115,7 +117,7 @@ export class ServiceWatch {
       if (kind !== 'stun' && kind !== 'relay') return [];
       return [{ kind, url, ...(await this.#checkServer(url)) }];
     });
-    this.#found = (await Promise.all(checks)).flat();
+    this.#lastResults = (await Promise.all(checks)).flat();
   }
 
   async #checkReverseProxy(url: string): Promise<readonly ServiceHealth[]> {
@@ -192,11 +194,13 @@ export class ServiceWatch {
   #judge(url: string, addresses: readonly string[], answers: readonly boolean[]): Verdict {
     const living = addresses.filter((_, at) => answers[at]);
     if (living.length === 0) {
-      const hasRoute = this.#reached.has(url) || addresses.some(this.#network.isLocal);
+      const hasRoute = this.#everAnswered.has(url) || addresses.some(this.#network.isLocal);
       return { state: hasRoute ? 'down' : 'unknown' };
     }
-    for (const address of living) this.#reached.add(url).add(`${url} ${address}`);
-    const silent = addresses.filter((it, at) => !answers[at] && this.#reached.has(`${url} ${it}`));
+    for (const address of living) this.#everAnswered.add(url).add(`${url} ${address}`);
+    const silent = addresses.filter(
+      (it, at) => !answers[at] && this.#everAnswered.has(`${url} ${it}`),
+    );
     return silent.length > 0 ? { state: 'down', silent: silent.sort() } : { state: 'up' };
   }
 }

@@ -12,7 +12,7 @@ import type { StunMetrics, StunServer } from '@rockpool/stun';
 const ANSWER_TIMEOUT_MS = 2_000;
 
 /** Resolves to a function that closes the socket. The STUN server keeps running even if the socket cannot be opened. */
-export async function offerStunCounters(
+export async function serveStunCounters(
   env: Environment,
   stun: StunServer,
   log: { warn(fields: object, message: string): void },

@@ -15,22 +15,22 @@ import {
   isNewerVersion,
 } from '@rockpool/protocol';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import type { InstallersPlace } from '../installers-setting.ts';
+import type { InstallersLocation } from '../installers-setting.ts';
 import { addressKey, type RateLimitName, type RateLimits } from '../limits/rate-limits.ts';
 import { sendError } from './error-answer.ts';
 
 /** The container image of a release has the installers in this folder. */
-const OWN_PLACE = { folder: join(INSTALLATION, 'installers') };
+const BUNDLED_INSTALLERS = { folder: join(INSTALLATION, 'installers') };
 
 export interface InstallersOptions {
-  readonly place: InstallersPlace | undefined;
+  readonly place: InstallersLocation | undefined;
   readonly limits: RateLimits;
   addressOf(request: FastifyRequest): string;
 }
 
 export async function installersRoutes(app: FastifyInstance, options: InstallersOptions) {
-  const { place = OWN_PLACE, limits, addressOf } = options;
-  if (place !== OWN_PLACE && (await installersAt(place)).length === 0)
+  const { place = BUNDLED_INSTALLERS, limits, addressOf } = options;
+  if (place !== BUNDLED_INSTALLERS && (await installersAt(place)).length === 0)
     app.log.warn(place, 'the folder of ROCKPOOL_INSTALLERS has no installer that can be read');
   const limited = (name: RateLimitName) => ({
     async onRequest(request: FastifyRequest, reply: FastifyReply) {
@@ -68,7 +68,7 @@ export async function installersRoutes(app: FastifyInstance, options: Installers
  * A folder is read on each request, so that a new file needs no restart. A URL is assumed to have the installers of
  * this release.
  */
-async function installersAt(place: InstallersPlace): Promise<readonly Installer[]> {
+async function installersAt(place: InstallersLocation): Promise<readonly Installer[]> {
   if ('address' in place) return INSTALLER_SYSTEMS.map((system) => ({ system, version: VERSION }));
   const found: Installer[] = [];
   // A missing folder is not an error, because by default only the container image of a release has the folder.

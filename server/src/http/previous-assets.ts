@@ -23,7 +23,7 @@ export async function previousAssets(webDir: string, keptDir: string): Promise<s
 }
 
 /** Copies the assets of this build for the next upgrade. Callers must call previousAssets first. */
-export async function keepAssets(webDir: string, keptDir: string): Promise<void> {
+export async function saveAssetsForUpgrade(webDir: string, keptDir: string): Promise<void> {
   const [next, current] = [join(keptDir, 'next'), join(keptDir, 'current')];
   const [built, kept] = await Promise.all([namesIn(webDir), namesIn(current)]);
   if (built.join() === kept.join()) return;

@@ -5,7 +5,7 @@ import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import fastifyStatic from '@fastify/static';
 import type { FastifyInstance } from 'fastify';
-import { keepAssets, previousAssets } from './previous-assets.ts';
+import { previousAssets, saveAssetsForUpgrade } from './previous-assets.ts';
 
 const IMMUTABLE = 'public, max-age=31536000, immutable';
 const ROOM_MODULE = /^room\.js(\.br|\.gz)?$/;
@@ -46,7 +46,7 @@ export async function webClient(app: FastifyInstance, options: WebClientOptions)
   };
   const previous = await previousAssets(webDir, keptDir).catch(warn);
   // Nothing needs the copy before the next upgrade, so the start does not wait for it.
-  const copied = keepAssets(webDir, keptDir).catch(warn);
+  const copied = saveAssetsForUpgrade(webDir, keptDir).catch(warn);
   app.addHook('onClose', async () => void (await copied));
   const roots = [webDir, previous].flat().filter((root) => existsSync(root));
   const isAsset = (path: string) => roots.some((root) => path.startsWith(join(root, 'assets')));

@@ -21,7 +21,7 @@ const RENEWAL_SHARE = 1 / 3;
  * If a former host name fails validation, the old certificate is kept until only this share of its lifetime is left,
  * because the failure may be temporary. After that, a certificate without that name is ordered.
  */
-const LAST_SHARE = 1 / 6;
+const OMIT_FORMER_NAME_SHARE = 1 / 6;
 const STORE_AGAIN_MS = 60_000;
 /** With these options, the authority is polled for its answer for about a minute. */
 const POLLING = { backoffAttempts: 15, backoffMin: 1000, backoffMax: 5000 };
@@ -78,7 +78,7 @@ export class Certificate {
   #storeTimer: NodeJS.Timeout | undefined;
   #storeFailure: string | undefined;
   /** Explains which former host names failed validation and were left out of the last certificate order. */
-  #lapses: string | undefined;
+  #formerNameFailures: string | undefined;
   #isClosed = false;
 
   constructor(options: CertificateOptions) {
@@ -109,7 +109,7 @@ export class Certificate {
    */
   async open(use: (certificate: KeyAndCertificate) => void): Promise<void> {
     const { host, dataDir, say } = this.#options;
-    const isMissing = !this.#serves();
+    const isMissing = !this.#hasValidCertificate();
     if (isMissing) {
       const path = this.#path('certificate.pem');
       if (existsSync(path) && !this.#read()) say(`${path} or its key is damaged.`);
@@ -134,7 +134,7 @@ export class Certificate {
         const words = `${explain(this.#options, error)}\n${againIn(pauseMs)}`;
         say(`The certificate was not renewed. ${words}`);
         writeCertificateStatus(dataDir, {
-          kind: this.#serves() ? 'not-renewed' : 'missing',
+          kind: this.#hasValidCertificate() ? 'not-renewed' : 'missing',
           words,
         });
       }
@@ -154,7 +154,7 @@ export class Certificate {
   ): Promise<void> {
     const { host, dataDir, say } = this.#options;
     try {
-      if (pauseMs === RETRY_MS.first && !this.#serves())
+      if (pauseMs === RETRY_MS.first && !this.#hasValidCertificate())
         writeCertificateStatus(dataDir, { kind: 'missing', words: 'It is being ordered.' });
       // Any stored certificate is used at once. After a change of the host name, it keeps the former name working.
       this.#use(use);
@@ -165,7 +165,10 @@ export class Certificate {
       const waitMs = pauseAfter(cause, pauseMs);
       const words = `${message}\n${againIn(waitMs)}`;
       say(words);
-      writeCertificateStatus(dataDir, { kind: this.#serves() ? 'not-renewed' : 'missing', words });
+      writeCertificateStatus(dataDir, {
+        kind: this.#hasValidCertificate() ? 'not-renewed' : 'missing',
+        words,
+      });
       this.#later(() => this.keepTrying(use, Math.min(3 * pauseMs, RETRY_MS.max)), waitMs);
     }
   }
@@ -188,14 +191,14 @@ export class Certificate {
   #use(use: (certificate: KeyAndCertificate) => void): void {
     const kept = this.#read();
     if (kept === undefined) return;
-    this.#isInUse = this.#serves();
+    this.#isInUse = this.#hasValidCertificate();
     use(kept);
-    this.#statusInUse();
+    this.#writeInUseStatus();
   }
 
-  #statusInUse(): void {
+  #writeInUseStatus(): void {
     if (!this.#isInUse) return;
-    const words = this.#storeFailure ?? this.#lapses;
+    const words = this.#storeFailure ?? this.#formerNameFailures;
     const kind = this.#storeFailure === undefined ? 'former-name' : 'not-stored';
     writeCertificateStatus(
       this.#options.dataDir,
@@ -203,7 +206,7 @@ export class Certificate {
     );
   }
 
-  #serves(): boolean {
+  #hasValidCertificate(): boolean {
     return !this.#isDue(Date.now(), 0, [this.#options.host]);
   }
 
@@ -223,11 +226,14 @@ export class Certificate {
     // The DNS lookup comes first to avoid an order that must fail, because authorities allow few failures an hour.
     await lookup(host);
     mkdirSync(this.#directory, { recursive: true, mode: 0o700 });
-    const [accountKey, key] = [await this.#keyIn('account.pem'), await this.#keyIn('key.pem')];
+    const [accountKey, key] = [
+      await this.#readOrCreateKey('account.pem'),
+      await this.#readOrCreateKey('key.pem'),
+    ];
     const acme = await loadAcme();
     const client = new acme.Client({ directoryUrl: authority, accountKey, ...POLLING });
     await client.createAccount({ termsOfServiceAgreed: true });
-    const { order, names } = await this.#provenOrder(client);
+    const { order, names } = await this.#createValidatedOrder(client);
     if (order === undefined) return;
     const [, csr] = await acme.crypto.createCsr({ altNames: names }, key);
     const cert = await client.getCertificate(await client.finalizeOrder(order, csr));
@@ -240,10 +246,10 @@ export class Certificate {
    * Creates an ACME order and completes its challenges. If a former host name fails, orders again without it, unless
    * the current certificate covers the remaining names for long enough. In that case `order` is undefined.
    */
-  async #provenOrder(client: Client) {
+  async #createValidatedOrder(client: Client) {
     const { host, authority, say } = this.#options;
     const lapses: string[] = [];
-    this.#lapses = undefined;
+    this.#formerNameFailures = undefined;
     for (let names = this.#hosts; ; ) {
       const identifiers = names.map((value) => ({ type: 'dns', value }));
       const order = await client.createOrder({ identifiers });
@@ -269,9 +275,10 @@ export class Certificate {
         say(words);
         lapses.push(words);
       }
-      this.#lapses = lapses.join('\n');
+      this.#formerNameFailures = lapses.join('\n');
       names = names.filter((name) => !failed.has(name));
-      if (!this.#isDue(Date.now(), LAST_SHARE, names)) return { order: undefined, names };
+      if (!this.#isDue(Date.now(), OMIT_FORMER_NAME_SHARE, names))
+        return { order: undefined, names };
     }
   }
 
@@ -312,12 +319,12 @@ export class Certificate {
       const words = `${cannotStore(host, error)} It is in use, but a restart would order another one.`;
       if (this.#storeFailure === undefined) say(words);
       this.#storeFailure = words;
-      const again = () => void this.#store().then(() => this.#statusInUse());
+      const again = () => void this.#store().then(() => this.#writeInUseStatus());
       if (!this.#isClosed) this.#storeTimer = setTimeout(again, STORE_AGAIN_MS).unref();
     }
   }
 
-  async #keyIn(name: string): Promise<string> {
+  async #readOrCreateKey(name: string): Promise<string> {
     try {
       const kept = readFileSync(this.#path(name), 'utf8');
       createPrivateKey(kept);

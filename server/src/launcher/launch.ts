@@ -11,7 +11,7 @@ import type { LauncherOptions } from './launcher-options.ts';
 import { type LocalCluster, startLocalCluster } from './local-cluster.ts';
 import { isUnclaimed, NodeBoard, renderMailboxLine, renderNodeLine } from './node-board.ts';
 import { PHONE_HINT, phoneLines } from './phone-lines.ts';
-import { Wake } from './wake.ts';
+import { LoopWaker } from './wake.ts';
 import { buildWebClient } from './web-build.ts';
 
 const WEB_DIR = join(INSTALLATION, 'clients', 'web', 'dist');
@@ -43,7 +43,7 @@ export async function launch(
     if (IS_CLONE) {
       await buildWebClient(INSTALLATION, () => board.say('Building the web client …'));
     }
-    const wake = new Wake();
+    const wake = new LoopWaker();
     const changed = () => wake.now();
     const say = (words: string) => board.say(words);
     const cluster = await startLocalCluster({ ...options, webDir: WEB_DIR, changed, say });
@@ -69,7 +69,7 @@ export async function launch(
 async function supervise(
   cluster: LocalCluster,
   board: NodeBoard,
-  wake: Wake,
+  wake: LoopWaker,
   demo: DemoProcess | undefined,
 ): Promise<void> {
   const startedMs = performance.now();

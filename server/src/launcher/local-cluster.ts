@@ -85,7 +85,7 @@ export async function startLocalCluster(options: LocalClusterOptions): Promise<L
   }
 }
 
-type PlacedOptions = LocalClusterOptions & { readonly mailboxPort: number | undefined };
+type OptionsWithMailboxPort = LocalClusterOptions & { readonly mailboxPort: number | undefined };
 
 /** Returns a free port that none of the nodes is about to use. */
 async function otherPort(nodes: readonly LocalNode[]): Promise<number> {
@@ -99,7 +99,7 @@ function secretFileIn(dataDir: string): string {
 }
 
 function mailboxProcess(
-  { dataDir, mailboxPort, changed }: PlacedOptions,
+  { dataDir, mailboxPort, changed }: OptionsWithMailboxPort,
   nodes: readonly LocalNode[],
 ): NodeProcess | undefined {
   if (mailboxPort === undefined) return undefined;
@@ -136,7 +136,7 @@ class RunningLocalCluster implements LocalCluster {
   readonly #mailbox: NodeProcess | undefined;
 
   constructor(
-    options: PlacedOptions,
+    options: OptionsWithMailboxPort,
     nodes: readonly LocalNode[],
     proxy: ReverseProxy,
     certificate: Certificate | undefined,
@@ -251,7 +251,7 @@ async function openForPhones(
 }
 
 async function openPublicPort(
-  { port, host, changed, mailboxPort }: PlacedOptions,
+  { port, host, changed, mailboxPort }: OptionsWithMailboxPort,
   nodes: readonly LocalNode[],
   certificate: Certificate | undefined,
 ): Promise<ReverseProxy> {

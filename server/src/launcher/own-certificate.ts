@@ -13,7 +13,7 @@ const CHECK_EVERY_MS = 10_000;
  * The certificate is chosen again at this interval even if no file has changed, because another certificate may have
  * become valid.
  */
-const CHOSEN_ANEW_MS = 600_000;
+const CHOOSE_AGAIN_EVERY_MS = 600_000;
 const FILES_MAX = 100;
 const FILE_BYTES_MAX = 1_000_000;
 const FILE_NAME = /\.(pem|crt|cer|key)$/i;
@@ -43,7 +43,7 @@ export function readOwnCertificate(path: string, hosts: readonly string[]): KeyA
         throw cause;
       }
     });
-    const input = JSON.stringify([hosts, texts, Math.floor(Date.now() / CHOSEN_ANEW_MS)]);
+    const input = JSON.stringify([hosts, texts, Math.floor(Date.now() / CHOOSE_AGAIN_EVERY_MS)]);
     if (last?.input !== input) last = { input, chosen: chooseCertificate(texts, hosts) };
     return last.chosen;
   } catch (cause) {
@@ -78,7 +78,7 @@ function isValid({ validFromDate, validToDate }: X509Certificate): boolean {
  * Returns a warning if the certificate has expired or is not valid yet. The machine starts anyway, because the other
  * machines still need its node's Raft vote and its mailbox.
  */
-export function wrongDates(path: string, { cert }: KeyAndCertificate): string | undefined {
+export function invalidDatesWarning(path: string, { cert }: KeyAndCertificate): string | undefined {
   const leaf = new X509Certificate(cert);
   if (isValid(leaf)) return undefined;
   const [from, to] = [leaf.validFromDate, leaf.validToDate].map((it) => it.toISOString());
@@ -104,8 +104,8 @@ export function watchOwnCertificate(
     try {
       const next = readOwnCertificate(path, hosts);
       if (next.cert !== current.cert) {
-        const problem = wrongDates(path, next);
-        if (problem && !wrongDates(path, current)) throw new Error(problem);
+        const problem = invalidDatesWarning(path, next);
+        if (problem && !invalidDatesWarning(path, current)) throw new Error(problem);
         use(next);
         say(`The new certificate in ${path} is in use.`);
       }

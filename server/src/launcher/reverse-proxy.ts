@@ -23,9 +23,9 @@ import {
 } from '../neighbours/other-machines.ts';
 import {
   type BodyFault,
-  frameBody,
   measureBody,
   OpenRequests,
+  setBodyFramingHeaders,
 } from '../neighbours/proxied-requests.ts';
 import type { KeyAndCertificate } from './certificate.ts';
 import { NO_NODE_PAGE } from './no-node-page.ts';
@@ -118,7 +118,7 @@ class NodeProxy implements ReverseProxy {
   /** `timeout` makes Node's HTTP agent close an idle connection before the server's keep-alive time ends. */
   readonly #agent = new Agent({ keepAlive: true, timeout: IDLE_CONNECTION_MS });
   readonly #proxy = createProxyServer({ xfwd: true });
-  readonly #open = new OpenRequests();
+  readonly #openRequests = new OpenRequests();
   readonly #ready = new Set<string>();
   readonly #sockets = new Set<Socket>();
   #timer: NodeJS.Timeout | undefined;
@@ -287,8 +287,8 @@ class NodeProxy implements ReverseProxy {
     this.#setClientAddress(request);
     const { mailboxPort, machine } = this.#options;
     const address = machine?.isBehindProxy ? undefined : request.socket.remoteAddress;
-    if (!this.#open.admit(address, response)) return answerNotReady(response);
-    frameBody(request);
+    if (!this.#openRequests.admit(address, response)) return answerNotReady(response);
+    setBodyFramingHeaders(request);
     const remote = machine?.others && (await this.#rerouteToOtherMachine(request, route));
     if (remote) return this.#forwardToOtherMachine(request, response, remote);
     if (mailboxPort !== undefined && (route.kind === 'any' || machine) && isMailboxPath(route.path))
@@ -346,10 +346,10 @@ class NodeProxy implements ReverseProxy {
   ): Promise<void> {
     socket.on('error', () => socket.destroy());
     const route = this.#route(request, served);
-    const upstream = await this.#reachable(route);
+    const upstream = await this.#firstReachableUpstream(route);
     request.url = route.kind === 'node' || route.kind === 'any' ? route.path : '/';
     this.#setClientAddress(request);
-    frameBody(request);
+    setBodyFramingHeaders(request);
     const remote = await this.#rerouteToOtherMachine(request, route);
     const target = remote?.origin ?? (upstream && { host: '127.0.0.1', port: upstream.port });
     if (target === undefined) {
@@ -376,7 +376,7 @@ class NodeProxy implements ReverseProxy {
    * Returns the first candidate that accepts a connection. The connection is tested first, because a failed upgrade
    * cannot be repeated with another node.
    */
-  async #reachable(route: ReverseProxyRoute): Promise<Upstream | undefined> {
+  async #firstReachableUpstream(route: ReverseProxyRoute): Promise<Upstream | undefined> {
     if (route.kind !== 'node' && route.kind !== 'any') return undefined;
     const candidates = this.#candidates(route);
     this.#roundRobinCounter += 1;

@@ -41,13 +41,13 @@ export function securePort(http: HttpServer, relayPort: number | undefined): Sec
   tls.on('tlsClientError', (_error, socket) => socket.destroy());
   tls.on('secureConnection', (socket) => {
     if (socket.alpnProtocol === 'h2') return void http2.emit('connection', socket);
-    unlessTurn(socket, relayPort, () => {
+    forwardTurnOrElse(socket, relayPort, () => {
       http.emit('connection', socket);
       socket.resume();
     });
   });
   const server = createServer({ noDelay: true }, (socket) => {
-    unlessTurn(socket, relayPort, () => tls.emit('connection', socket));
+    forwardTurnOrElse(socket, relayPort, () => tls.emit('connection', socket));
   });
   forwardLifecycle(server, http);
   return { server, useCertificate: (certificate) => tls.setSecureContext(certificate) };
@@ -91,7 +91,11 @@ function onFirstByte(socket: Socket, then: (byte: number) => void): void {
   });
 }
 
-function unlessTurn(socket: Socket, relayPort: number | undefined, otherwise: () => void): void {
+function forwardTurnOrElse(
+  socket: Socket,
+  relayPort: number | undefined,
+  otherwise: () => void,
+): void {
   onFirstByte(socket, (byte) => {
     if (relayPort === undefined || byte > STUN_FIRST_BYTE_MAX) return otherwise();
     const relay = createConnection({ host: LOOPBACK, port: relayPort, noDelay: true });

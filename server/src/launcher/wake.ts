@@ -3,7 +3,7 @@
 const REFRESH_MS = 1000;
 
 /** Lets a loop continue when something has changed, and every second in any case. */
-export class Wake {
+export class LoopWaker {
   stopped = false;
   #wake: (() => void) | undefined;
 

@@ -19,7 +19,7 @@ export class PacedQueue {
   readonly #jobs: Steps[] = [];
   /** This much of the current time slice is left. All jobs added within the same event-loop turn share it. */
   #leftMs = 0;
-  #hasPart = false;
+  #isSliceOpen = false;
   #isWorking = false;
   #workedAtMs = 0;
 
@@ -33,7 +33,7 @@ export class PacedQueue {
    */
   add(job: Steps): void {
     this.#jobs.push(job);
-    if (!this.#hasPart) this.#beginPart(0);
+    if (!this.#isSliceOpen) this.#beginSlice(0);
     else if (!this.#isWorking && this.#leftMs > 0) this.#work(this.#monotonicMs());
   }
 
@@ -45,15 +45,15 @@ export class PacedQueue {
     return new Promise((resolve) => this.add(oneStep(resolve)));
   }
 
-  #beginPart(restMs: number): void {
-    this.#hasPart = true;
+  #beginSlice(restMs: number): void {
+    this.#isSliceOpen = true;
     this.#leftMs = Math.min(
       TIME_SLICE_MS.max,
       Math.max(TIME_SLICE_MS.min, restMs * TIME_SLICE_MS.shareOfRest),
     );
     setImmediate(() => {
-      this.#hasPart = false;
-      if (this.#jobs.length > 0) this.#beginPart(this.#monotonicMs() - this.#workedAtMs);
+      this.#isSliceOpen = false;
+      if (this.#jobs.length > 0) this.#beginSlice(this.#monotonicMs() - this.#workedAtMs);
     });
     this.#work(this.#monotonicMs());
   }

@@ -15,7 +15,7 @@ import { type Drop, decodeDrop, dropKey, KEY_ONLY_PAYLOAD, WHOLE_NAMESPACE } fro
 const DROPS_MAX = { all: 200_000, ofStream: 256 };
 const NO_RANGE = { from: -1, to: -1 };
 
-type Named = Pick<ItemRow, 'pool' | 'from' | 'to' | 'order' | 'isUnordered'> & StreamName;
+type ItemPosition = Pick<ItemRow, 'pool' | 'from' | 'to' | 'order' | 'isUnordered'> & StreamName;
 
 export class Drops {
   /** This field is the highest `order` of any drop. */
@@ -52,16 +52,18 @@ export class Drops {
     return this.add(decodeDrop(key)).slice(0, -1);
   }
 
-  ends(item: Named): boolean {
+  ends(item: ItemPosition): boolean {
     return (
       !item.isUnordered &&
-      this.#after(item).some(({ from, to }) => from < item.to && item.from < to)
+      this.#dropsNewerThan(item).some(({ from, to }) => from < item.to && item.from < to)
     );
   }
 
-  mayEnd(item: Named): boolean {
+  mayEnd(item: ItemPosition): boolean {
     return (
-      item.isUnordered || this.ends(item) || this.#after(item).some(({ to }) => to === NO_RANGE.to)
+      item.isUnordered ||
+      this.ends(item) ||
+      this.#dropsNewerThan(item).some(({ to }) => to === NO_RANGE.to)
     );
   }
 
@@ -79,7 +81,7 @@ export class Drops {
     return ended.map(deletionOf);
   }
 
-  #after(item: Named): readonly Drop[] {
+  #dropsNewerThan(item: ItemPosition): readonly Drop[] {
     if (!this.#byPool.has(item.pool)) return [];
     const all = [WHOLE_NAMESPACE, hashOf(item)].flatMap((stream) => this.#of(item.pool, stream));
     return all.filter(({ order }) => item.order <= order);

@@ -20,7 +20,7 @@ import { isMailboxToken } from '../node-messages/mailbox-heartbeat.ts';
 import { acceptOnlyCbor, readBody, sendCbor } from '../push/cbor-routes.ts';
 
 /** The list of all accounts is cached for this long, because a mailbox needs many requests to ask about all backups. */
-const SLOTS_KEPT_MS = 600_000;
+const SLOTS_CACHE_MS = 600_000;
 const BARRIER_TIMEOUT_MS = 2_000;
 
 interface Deps {
@@ -43,7 +43,7 @@ export async function endedRoute(app: FastifyInstance, deps: Deps): Promise<void
     slots ??= slotsOfUsers(commands).finally(() => {
       setTimeout(() => {
         slots = undefined;
-      }, SLOTS_KEPT_MS).unref();
+      }, SLOTS_CACHE_MS).unref();
     });
     const slot = (await slots).get(toHex(id));
     return slot !== undefined && isGone(commands, [slot, id]);

@@ -6,7 +6,7 @@ import type { Replica } from './standby/replica.ts';
  * A loss is reported only for this long, because the mailbox cannot tell when a device has uploaded the lost item
  * again: the new upload gets a different row key.
  */
-const REPORTED_MS = 24 * 3600_000;
+const REPORT_LOSS_FOR_MS = 24 * 3600_000;
 const CHECKED_AT_ONCE = 256;
 /** This key stands for lost rows whose keys are unknown. */
 const UNKNOWN_KEY = Buffer.from('?');
@@ -39,7 +39,7 @@ export class Losses {
     if (some.length === 0) return;
     for (const [key, sinceMs] of some) {
       this.#sinceMs.delete(key);
-      if (nowMs - sinceMs < REPORTED_MS) this.#sinceMs.set(key, sinceMs);
+      if (nowMs - sinceMs < REPORT_LOSS_FOR_MS) this.#sinceMs.set(key, sinceMs);
     }
     for (const { key } of await replica.rowsOf(some.map(([key]) => Buffer.from(key, 'hex'))))
       this.#sinceMs.delete(Buffer.from(key).toString('hex'));

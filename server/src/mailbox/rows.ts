@@ -46,7 +46,7 @@ const DROP_NUMBERS_AT = POOL_END + WHOLE_NAMESPACE.length / 2;
  * An item's row consists of four numbers, the kind, a flag for whether there is a reader, the account, the reader and
  * the name.
  */
-const AT = { kind: 32, hasReader: 33, account: 34, reader: 66, name: 98 } as const;
+const ITEM_ROW_OFFSETS = { kind: 32, hasReader: 33, account: 34, reader: 66, name: 98 } as const;
 
 /**
  * An item whose `order` is reliable (see `isUnordered`) is marked by subtracting this fraction from its expiry time.
@@ -124,22 +124,22 @@ function poolKey(table: Table, pool: string, bytes: number): Buffer {
 }
 
 export function encodeItem(row: ItemRow): Buffer {
-  const bytes = Buffer.alloc(AT.name + row.name.length / 2);
+  const bytes = Buffer.alloc(ITEM_ROW_OFFSETS.name + row.name.length / 2);
   const expiry = Math.ceil(row.expiryMs) - (row.isUnordered ? 0 : ORDERED_MARK);
   for (const [place, value] of [row.from, row.to, row.bytes, expiry].entries()) {
     bytes.writeDoubleBE(value, 8 * place);
   }
-  bytes[AT.kind] = KINDS.indexOf(row.kind);
-  bytes[AT.hasReader] = row.reader === undefined ? 0 : 1;
-  bytes.write(row.account, AT.account, 'hex');
-  bytes.write(row.reader ?? '', AT.reader, 'hex');
-  bytes.write(row.name, AT.name, 'hex');
+  bytes[ITEM_ROW_OFFSETS.kind] = KINDS.indexOf(row.kind);
+  bytes[ITEM_ROW_OFFSETS.hasReader] = row.reader === undefined ? 0 : 1;
+  bytes.write(row.account, ITEM_ROW_OFFSETS.account, 'hex');
+  bytes.write(row.reader ?? '', ITEM_ROW_OFFSETS.reader, 'hex');
+  bytes.write(row.name, ITEM_ROW_OFFSETS.name, 'hex');
   return bytes;
 }
 
 export function decodeItem(key: Buffer, bytes: Buffer): ItemRow | undefined {
-  const kind = KINDS[bytes[AT.kind] ?? KINDS.length];
-  const nameBytes = bytes.length - AT.name;
+  const kind = KINDS[bytes[ITEM_ROW_OFFSETS.kind] ?? KINDS.length];
+  const nameBytes = bytes.length - ITEM_ROW_OFFSETS.name;
   if (kind === undefined || nameBytes < 1 || nameBytes > MAILBOX_NAME_BYTES_MAX) return undefined;
   return {
     order: key.readDoubleBE(1),
@@ -151,9 +151,11 @@ export function decodeItem(key: Buffer, bytes: Buffer): ItemRow | undefined {
     expiryMs: Math.ceil(bytes.readDoubleBE(24)),
     isUnordered: Number.isInteger(bytes.readDoubleBE(24)),
     kind,
-    account: bytes.toString('hex', AT.account, AT.reader),
-    reader: bytes[AT.hasReader] ? bytes.toString('hex', AT.reader, AT.name) : undefined,
-    name: bytes.toString('hex', AT.name),
+    account: bytes.toString('hex', ITEM_ROW_OFFSETS.account, ITEM_ROW_OFFSETS.reader),
+    reader: bytes[ITEM_ROW_OFFSETS.hasReader]
+      ? bytes.toString('hex', ITEM_ROW_OFFSETS.reader, ITEM_ROW_OFFSETS.name)
+      : undefined,
+    name: bytes.toString('hex', ITEM_ROW_OFFSETS.name),
   };
 }
 

@@ -2,7 +2,7 @@
 // good copy.
 
 import { asBuffer } from './rows.ts';
-import { COMPARED } from './standby/replica.ts';
+import { COMPARED_KEY_RANGE } from './standby/replica.ts';
 import type { Store } from './store.ts';
 
 /** One step runs each second, and reads at most this much. */
@@ -12,7 +12,7 @@ const PAUSE = { minMs: 60_000, perPassMs: 20 };
 
 export class Scrub {
   readonly #nowMs: () => number;
-  #from: Uint8Array = COMPARED.from;
+  #from: Uint8Array = COMPARED_KEY_RANGE.from;
   #beginMs: number;
 
   constructor(nowMs: () => number) {
@@ -23,9 +23,9 @@ export class Scrub {
   /** Reads the next rows. The store itself discards an item that turns out damaged, and rejects for a damaged table. */
   async step(store: Store): Promise<void> {
     if (this.#nowMs() < this.#beginMs) return;
-    if (this.#from === COMPARED.from) await store.verify();
+    if (this.#from === COMPARED_KEY_RANGE.from) await store.verify();
     const { replica } = store;
-    const { keys, to } = await replica.page(this.#from, COMPARED.to, STEP.rows);
+    const { keys, to } = await replica.page(this.#from, COMPARED_KEY_RANGE.to, STEP.rows);
     let bytes = 0;
     for (const key of keys) {
       this.#from = key;
@@ -33,9 +33,9 @@ export class Scrub {
       bytes += (await replica.read(asBuffer(key)))?.data?.length ?? 0;
     }
     this.#from = to;
-    if (Buffer.compare(to, COMPARED.to) < 0) return;
+    if (Buffer.compare(to, COMPARED_KEY_RANGE.to) < 0) return;
     const passMs = this.#nowMs() - this.#beginMs;
-    this.#from = COMPARED.from;
+    this.#from = COMPARED_KEY_RANGE.from;
     this.#beginMs = this.#nowMs() + Math.max(PAUSE.minMs, PAUSE.perPassMs * passMs);
   }
 }

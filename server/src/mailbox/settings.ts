@@ -12,7 +12,7 @@ import {
   type LogLevel,
   Problem,
   parseAddress,
-  parseAnnounced,
+  parseAnnouncedAddress,
   parseLogFormat,
   parseLogLevel,
   parseMegabytes,
@@ -100,7 +100,7 @@ const DEFAULT_BYTES = { quota: 20e9, file: 1e9, free: 1e9 };
 const NODES_MAX = 16;
 const MEGABYTE = 1e6;
 /** These variables tell `rockpool up` and the compose file whether and where to start the mailbox. */
-const PLACE_VARIABLES = ['ROCKPOOL_MAILBOX', 'ROCKPOOL_MAILBOX_MACHINE'];
+const LAUNCH_VARIABLES = ['ROCKPOOL_MAILBOX', 'ROCKPOOL_MAILBOX_MACHINE'];
 
 export const MAILBOX_OPTIONS = {
   data: { value: 'DIR', help: 'where it keeps its items; made if it is missing' },
@@ -226,7 +226,7 @@ export function readMailboxSizes(env: Environment, options: Partial<Options> = {
   const diskBytes = size('quota', DEFAULT_BYTES.quota);
   const quotaBytes = size('backup-quota', DEFAULT_BYTES.quota);
   const backup = {
-    place: readBackupPlace(env, options),
+    place: readBackupLocation(env, options),
     quotaBytes,
     poolBytes: size('backup-pool-quota', quotaBytes / 2),
     accountBytes: size('backup-account-quota', quotaBytes / 4),
@@ -252,7 +252,7 @@ function bytesReservedForNodes(env: Environment): number {
   return freeBytesToResume({ freeBytesMin: valid(name, parseMegabytes(text)), ballastBytes: 0 });
 }
 
-function readBackupPlace(env: Environment, options: Partial<Options>): string | Bucket {
+function readBackupLocation(env: Environment, options: Partial<Options>): string | Bucket {
   const variable = MAILBOX_VARIABLES['backup-store'];
   const name = options['backup-store'] === undefined ? variable : '--backup-store';
   const text =
@@ -280,7 +280,7 @@ function refuseUnknownVariables(env: Environment): void {
   const sizes: readonly string[] = Object.values({ ...MAILBOX_VARIABLES, ...BUCKET_VARIABLES });
   for (const [name, value] of Object.entries(env)) {
     if (!name.startsWith('ROCKPOOL_MAILBOX') || !value || isServiceLink(name, value, env)) continue;
-    if (!sizes.includes(name) && !PLACE_VARIABLES.includes(name))
+    if (!sizes.includes(name) && !LAUNCH_VARIABLES.includes(name))
       throw new UsageError(
         `${name} is not a setting of the mailbox, which has ${sizes.join(', ')}`,
       );
@@ -301,7 +301,10 @@ function readSecret({ 'peer-address': text = '', 'cluster-secret-file': file = '
   const secret = valid('--cluster-secret-file', readClusterSecret(file));
   if (text === '') return { secret };
   if (secret === undefined) throw new UsageError('--peer-address needs --cluster-secret-file');
-  return { secret, peer: { address: valid('--peer-address', parseAnnounced(text)), secret } };
+  return {
+    secret,
+    peer: { address: valid('--peer-address', parseAnnouncedAddress(text)), secret },
+  };
 }
 
 function readNodes(text: string): readonly string[] {

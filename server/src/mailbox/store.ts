@@ -64,7 +64,7 @@ const GARBAGE_BYTES_MIN = 64_000_000;
  * takes a twentieth of the time.
  */
 export const ERASE_EVERY_MS = 60_000;
-const PAUSES_PER_ERASING = 20;
+const ERASE_PAUSE_FACTOR = 20;
 const EXPIRE_DROPS_EVERY_MS = 3600_000;
 /** An item's row and its deletion take about this many bytes. */
 const ROW_BYTES = 300;
@@ -103,7 +103,7 @@ export class Store {
   readonly #database: StoreDisk['rows'];
   readonly #blocks: StoreDisk['blocks'];
   /** Rows from standbys are stored one request at a time, because two standbys may send the same item at once. */
-  readonly #adoptions = new SerialQueue();
+  readonly #standbyUploads = new SerialQueue();
   #drops = new Drops();
   /** Maps a pool id to the pool's newest write, until that write is durable. */
   readonly #writes = new Map<string, Promise<void>>();
@@ -240,7 +240,7 @@ export class Store {
 
   /** [STBY-9] Accepts the rows that only a standby has. `wasLost` tells whether this mailbox has discarded a row as damaged. */
   adopt(rows: readonly StoredRow[], wasLost: (key: Buffer) => boolean): Promise<OfferAnswer> {
-    return this.#adoptions.run(() => this.#adopt(rows, wasLost));
+    return this.#standbyUploads.run(() => this.#adopt(rows, wasLost));
   }
 
   async #adopt(rows: readonly StoredRow[], wasLost: (key: Buffer) => boolean) {
@@ -288,7 +288,7 @@ export class Store {
     if (range === undefined || startMs < this.#eraseAtMs) return;
     this.#unerased = undefined;
     await this.#erase(range);
-    const pauseMs = Math.max(ERASE_EVERY_MS, PAUSES_PER_ERASING * (nowMs() - startMs));
+    const pauseMs = Math.max(ERASE_EVERY_MS, ERASE_PAUSE_FACTOR * (nowMs() - startMs));
     this.#eraseAtMs = nowMs() + pauseMs;
   }
 

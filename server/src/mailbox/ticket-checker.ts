@@ -19,7 +19,7 @@ const ASK_EVERY_MS = 1000;
  * The key is also polled at this interval, so that a replaced key stops working even if no device presents a ticket
  * with the new one.
  */
-const FOLLOW_EVERY_MS = 10_000;
+const POLL_KEY_EVERY_MS = 10_000;
 const ASK_TIMEOUT_MS = 3000;
 const ANSWER_BYTES_MAX = 1024;
 /** The cache is large enough that the tickets of a thousand devices with many pools each are verified only once. */
@@ -64,7 +64,7 @@ export class TicketChecker {
    * Asks the nodes at once, so that a wrong --nodes is logged early, and then regularly. Returns a function that stops
    * the polling.
    */
-  follow(everyMs = FOLLOW_EVERY_MS): () => void {
+  follow(everyMs = POLL_KEY_EVERY_MS): () => void {
     void this.hasKey();
     const timer = setInterval(() => void this.#dropReplacedKey(), everyMs).unref();
     return () => clearInterval(timer);

@@ -13,7 +13,7 @@ import {
   OtherMachines,
   type RemoteNode,
 } from './other-machines.ts';
-import { frameBody } from './proxied-requests.ts';
+import { setBodyFramingHeaders } from './proxied-requests.ts';
 
 const UPGRADE_TIMEOUT_MS = 5_000;
 /**
@@ -50,7 +50,7 @@ export async function openNeighbours(
   const serve = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     const { url = '/', headers } = request;
     const isChallenge = CHALLENGE.test(url);
-    frameBody(request);
+    setBodyFramingHeaders(request);
     setClientAddress(request);
     try {
       if (isChallenge) {
@@ -74,7 +74,7 @@ export async function openNeighbours(
   const upgrade = async (request: IncomingMessage, socket: Socket, head: Buffer): Promise<void> => {
     socket.on('error', () => socket.destroy());
     const { url = '/' } = request;
-    frameBody(request);
+    setBodyFramingHeaders(request);
     setClientAddress(request);
     try {
       const { origin, prefix, agent } = await machines.readyNode();

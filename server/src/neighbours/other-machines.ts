@@ -5,7 +5,7 @@ import { Agent, get, type RequestOptions } from 'node:http';
 import { get as getByTls, Agent as TlsAgent } from 'node:https';
 
 /** By default a machine's nodes have these names. Its reverse proxy serves each under /n/NAME/. */
-const NODES = ['1', '2', '3'];
+const DEFAULT_NODE_NAMES = ['1', '2', '3'];
 export const CHALLENGE = /^\/\.well-known\/acme-challenge\/[\w-]{1,200}$/;
 /** The result of a search for a ready node is reused this long, because a page and its files are requested together. */
 const REUSE_MS = 5_000;
@@ -71,7 +71,7 @@ export class OtherMachines {
     });
     const nodes = agents.flatMap((agent) => {
       const origin = `${scheme}://${host}`;
-      return (this.#options.nodes ?? NODES).map(
+      return (this.#options.nodes ?? DEFAULT_NODE_NAMES).map(
         (name): RemoteNode => ({ origin, prefix: `/n/${name}`, agent }),
       );
     });

@@ -11,7 +11,7 @@ const REQUESTS_MAX = { all: 12_000, ofAddress: 1_000 };
 const STALLED_MS = 1000;
 
 /** Sets the headers so that an HTTP/1.1 server can tell where the request's body ends. */
-export function frameBody(request: IncomingMessage | Http2ServerRequest): void {
+export function setBodyFramingHeaders(request: IncomingMessage | Http2ServerRequest): void {
   const { headers } = request;
   // Trailers are not passed on, and Node throws if they are announced for a body without chunks.
   delete headers['trailer'];

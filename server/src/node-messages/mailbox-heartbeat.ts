@@ -32,12 +32,12 @@ export const NO_POSITION: Position = { term: 0, index: 0 };
  * Lists the mailboxes that have every acknowledged change: the active mailbox and the standbys in sync. `since` is the
  * position at which the active mailbox began to serve, and `count` numbers its reports from then on.
  */
-export const holdersSchema = map({
+export const inSyncMailboxesSchema = map({
   since: positionSchema,
   count: uint(),
   ids: array(mailbox.id, MAILBOXES_MAX),
 });
-export type Holders = SchemaType<typeof holdersSchema>;
+export type InSyncMailboxes = SchemaType<typeof inSyncMailboxesSchema>;
 
 /**
  * Describes a mailbox's replication state.
@@ -47,10 +47,10 @@ export type Holders = SchemaType<typeof holdersSchema>;
  * - `isInDoubt`: the standby is comparing again, because it or the active mailbox has found damage.
  * - `isRefused`: the active mailbox's port is closed.
  */
-const copySchema = map(
+const replicationStateSchema = map(
   { position: positionSchema, percent: uint(100) },
   {
-    holders: holdersSchema,
+    holders: inSyncMailboxesSchema,
     needsLeader: oneOf(1),
     hasSurplus: uint(1),
     isInDoubt: oneOf(1),
@@ -70,7 +70,7 @@ export const heartbeatSchema = map(
     copiedMs: uint(),
   },
   /** [STBY-8] A node of 0.5.0 may pass a heartbeat on without `copy`. */
-  { choice: choiceSchema, copy: copySchema, ...mailboxHealthFields },
+  { choice: choiceSchema, copy: replicationStateSchema, ...mailboxHealthFields },
 );
 export type Heartbeat = SchemaType<typeof heartbeatSchema>;
 

@@ -26,7 +26,7 @@ import {
   union,
 } from '@rockpool/protocol';
 import { KNOWN_PEERS_MAX, peerCardSchema } from '@rockpool/protocol/app';
-import { choiceSchema, heartbeatSchema, holdersSchema } from './mailbox-heartbeat.ts';
+import { choiceSchema, heartbeatSchema, inSyncMailboxesSchema } from './mailbox-heartbeat.ts';
 
 export const NODE_MESSAGE_BYTES_MAX = 64 * 1024;
 /** A presence entry takes about 130 bytes of a message. */
@@ -159,7 +159,7 @@ const nodeMessageSchema = union('type', {
    */
   mailbox: map(
     { v, type: oneOf('mailbox') },
-    { beat: heartbeatSchema, choice: choiceSchema, holders: holdersSchema },
+    { beat: heartbeatSchema, choice: choiceSchema, holders: inSyncMailboxesSchema },
   ),
 });
 export type NodeMessage = SchemaType<typeof nodeMessageSchema>;

@@ -159,7 +159,7 @@ export class Pairings {
     if (state?.step !== 'paired') return;
     const { other } = state;
     if ('node' in other) this.#sendTo(other.node, { v: 1, type: 'part', id: other.id });
-    else this.#endFor(other.socket);
+    else this.#endAndNotify(other.socket);
   }
 
   /** Handles a message from another node. */
@@ -171,12 +171,12 @@ export class Pairings {
     const socket = this.#byId.get(toHex(message.id));
     const state = socket && this.#states.get(socket);
     if (socket !== undefined && state?.step === 'asking' && state.nodes.has(node)) {
-      this.#answered(socket, state, node, message);
+      this.#onMeetAnswer(socket, state, node, message);
     } else if (message.type === 'met' || (message.type === 'pass' && socket === undefined)) {
       // The local device gave up, or this node restarted, so the other node is told to end the pairing.
       this.#sendTo(node, { v: 1, type: 'part', id: message.id });
     } else if (socket !== undefined && state?.step === 'paired' && isPairedWith(state, node)) {
-      if (message.type === 'part') this.#endFor(socket);
+      if (message.type === 'part') this.#endAndNotify(socket);
       else socket.push(encodeFrame({ type: 'passed', body: message.body }));
     }
   }
@@ -221,7 +221,7 @@ export class Pairings {
     });
   }
 
-  #answered(socket: PairingSocket, state: Asking, node: string, message: PairingMessage): void {
+  #onMeetAnswer(socket: PairingSocket, state: Asking, node: string, message: PairingMessage): void {
     if (message.type === 'met') {
       this.#pair(socket, { node, id: state.id });
       state.settle(accept(newDeviceAt(message.address, socket.from.address)));
@@ -257,7 +257,7 @@ export class Pairings {
     if ('id' in other) this.#byId.set(toHex(other.id), socket);
   }
 
-  #endFor(socket: PairingSocket): void {
+  #endAndNotify(socket: PairingSocket): void {
     if (this.#forget(socket) !== undefined) socket.push(encodeFrame({ type: 'parted' }));
   }
 

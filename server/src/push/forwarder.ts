@@ -6,7 +6,7 @@ import type { RateLimits } from '../limits/rate-limits.ts';
 import { isListed } from '../push-services.ts';
 import type { Answer, Message, Signer } from './signers.ts';
 
-const UNDER_WAY_MAX = 256;
+const IN_FLIGHT_MAX = 256;
 /** These pauses precede the retries, unless the push service asks for a longer pause. */
 const RETRY_PAUSES_MS = [2_000, 20_000];
 const RETRY_PAUSE_MAX_MS = 5 * 60_000;
@@ -20,7 +20,7 @@ const WARNING_PAUSE_MS = 60_000;
  * `gone` means that the subscription has ended, and `unlisted` that its push service is not on the allowlist. `limited`
  * means that there were too many pushes for one browser, or too many at once.
  */
-export type Forwarded = 'sent' | 'gone' | 'unlisted' | 'limited' | 'failed';
+export type PushOutcome = 'sent' | 'gone' | 'unlisted' | 'limited' | 'failed';
 
 export interface ForwarderDeps {
   readonly services: readonly string[];
@@ -35,7 +35,7 @@ export class Forwarder {
   readonly #gone = new Set<string>();
   /** Maps a topic in hex to its newest message, while that message is in flight or waits for a retry. */
   readonly #newest = new Map<string, Message>();
-  #underWay = 0;
+  #inFlight = 0;
   #warnedMs = Number.NEGATIVE_INFINITY;
 
   constructor(deps: ForwarderDeps) {
@@ -47,7 +47,7 @@ export class Forwarder {
   }
 
   /** Retries if the push service is busy, fails (RFC 8030, section 8.4) or does not answer, or a local limit is hit. */
-  async forward(signer: Signer, message: Message): Promise<Forwarded> {
+  async forward(signer: Signer, message: Message): Promise<PushOutcome> {
     const { pause = (ms: number) => sleep(ms, undefined, { ref: false }) } = this.#deps;
     const topic = toHex(message.topic);
     this.#newest.set(topic, message);
@@ -70,7 +70,7 @@ export class Forwarder {
   async attempt(
     signer: Signer,
     message: Message,
-  ): Promise<{ outcome: Forwarded } & Partial<Answer>> {
+  ): Promise<{ outcome: PushOutcome } & Partial<Answer>> {
     const { services, limits } = this.#deps;
     const { endpoint } = message;
     if (!isListed(endpoint, services)) {
@@ -79,10 +79,10 @@ export class Forwarder {
     }
     if (this.isGone(endpoint)) return { outcome: 'gone' };
     const waitMs = await limits.consume('pushes', hashOf(endpoint));
-    if (waitMs !== undefined || this.#underWay >= UNDER_WAY_MAX) return { outcome: 'limited' };
-    this.#underWay += 1;
+    if (waitMs !== undefined || this.#inFlight >= IN_FLIGHT_MAX) return { outcome: 'limited' };
+    this.#inFlight += 1;
     const answer = await signer.send(message).finally(() => {
-      this.#underWay -= 1;
+      this.#inFlight -= 1;
     });
     const { status } = answer;
     if (status >= 200 && status < 300) return { outcome: 'sent' };

@@ -39,7 +39,7 @@ import { addressKey, type RateLimits } from '../limits/rate-limits.ts';
 import { defaultContact } from '../push-services.ts';
 import { acceptOnlyCbor, readBody, sendCbor, WITH_BODY } from './cbor-routes.ts';
 import { DelayedPushes } from './delayed-pushes.ts';
-import { type Forwarded, Forwarder } from './forwarder.ts';
+import { Forwarder, type PushOutcome } from './forwarder.ts';
 import type { PushKeys, PushSecret } from './push-secret.ts';
 import { decrypt, deriveKeyPair } from './seals.ts';
 import { type Message, ownSigner, type Signer, serviceSigner } from './signers.ts';
@@ -53,7 +53,7 @@ export interface NotifyRouteOptions {
   readonly pushSecret: PushSecret;
   readonly addressOf: (request: FastifyRequest) => string;
   /** `unwanted` means that the push came in quiet hours, from an ignored person, or for a device that is not in the pool. */
-  readonly counted: (outcome: Forwarded | 'unwanted') => void;
+  readonly counted: (outcome: PushOutcome | 'unwanted') => void;
 }
 
 interface Keys extends PushKeys {
@@ -118,7 +118,9 @@ export async function notifyRoute(app: FastifyInstance, options: NotifyRouteOpti
     if (keys === undefined) return sendError(reply, 'CLUSTER_UNAVAILABLE');
     const deps = { ...options, keys, forwarder, delayed, log: app.log };
     for (const device of request.cancels ?? []) delayed.cancel(keyOf(request, device));
-    const isAlive = await Promise.all(request.pushes.map((push) => start(push, request, deps)));
+    const isAlive = await Promise.all(
+      request.pushes.map((push) => decryptAndSchedulePush(push, request, deps)),
+    );
     const gone = isAlive.flatMap((alive, place) => (alive ? [] : [place]));
     const hasEnded = request.endpoint !== undefined && forwarder.isGone(request.endpoint);
     return sendCbor(reply, { gone, ...(hasEnded && { hasEnded: 1 }) });
@@ -173,7 +175,11 @@ async function checkWithCatchUp(
  * Resolves with false if the push address will never work again. Does not wait for the push service: no push is sent to
  * a recipient who ignores the sender, and the faster response would reveal that.
  */
-async function start(push: Push, request: NotifyRequest, deps: Deps): Promise<boolean> {
+async function decryptAndSchedulePush(
+  push: Push,
+  request: NotifyRequest,
+  deps: Deps,
+): Promise<boolean> {
   const { keys, forwarder, delayed, counted } = deps;
   const { pool } = request;
   const [openAddress, openRules] = await Promise.all([

@@ -8,11 +8,11 @@ import { type AppSettings, createApp, type LogSink } from '../http/create-app.ts
 import { sendError } from '../http/error-answer.ts';
 import { addressKey, RateLimits } from '../limits/rate-limits.ts';
 import { acceptOnlyCbor, readBody, sendCbor, WITH_BODY } from './cbor-routes.ts';
-import { type Forwarded, Forwarder } from './forwarder.ts';
+import { Forwarder, type PushOutcome } from './forwarder.ts';
 import { deriveKeyPair } from './seals.ts';
 import { ownSigner } from './signers.ts';
 
-const STATUS: Readonly<Record<Forwarded, number>> = {
+const STATUS: Readonly<Record<PushOutcome, number>> = {
   sent: 201,
   unlisted: 403,
   gone: 410,

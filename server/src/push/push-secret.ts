@@ -21,7 +21,7 @@ const INFO = utf8('rockpool/push-secret/v1');
 const CHECK_EVERY_MS = 60_000;
 const COMMIT_TIMEOUT_MS = 3_000;
 
-export interface Holder {
+export interface SecretHolder {
   /** The node's id is in hex, like the ids in `listed`. */
   readonly id: string;
   readonly key: KeyPair;
@@ -34,7 +34,7 @@ export interface Holder {
 /** Resolves with the secret, if this node can get it, and with the row that this node should write, if any. */
 export async function nextStep(
   row: PushKeyRow | undefined,
-  { id, key, listed, known }: Holder,
+  { id, key, listed, known }: SecretHolder,
 ): Promise<{ readonly secret?: Bytes; readonly next?: PushKeyRow }> {
   const { version = 0, nodes: before = [] } = row ?? {};
   const own = before.find((node) => toHex(node.id) === id && equalBytes(node.point, key.point));
@@ -78,7 +78,7 @@ export class PushSecret {
   #secret: Bytes | undefined;
   #keys: { readonly secret: Bytes; readonly keys: PushKeys } | undefined;
   readonly #checks = new SerialQueue();
-  #making: Promise<void> | undefined;
+  #pendingGet: Promise<void> | undefined;
 
   constructor(cluster: Cluster, dataDir: string, onFailure: (error: unknown) => void) {
     this.#cluster = cluster;
@@ -112,10 +112,10 @@ export class PushSecret {
   /** Resolves with undefined while this node waits for its copy of the secret, or cannot write the first copy. */
   async get(): Promise<Bytes | undefined> {
     if (this.#secret !== undefined) return this.#secret;
-    this.#making ??= this.#enqueueCheck(true).finally(() => {
-      this.#making = undefined;
+    this.#pendingGet ??= this.#enqueueCheck(true).finally(() => {
+      this.#pendingGet = undefined;
     });
-    await this.#making;
+    await this.#pendingGet;
     return this.#secret;
   }
 
@@ -197,7 +197,7 @@ export class PushSecret {
     return stored && pushKeyRow.decode(stored);
   }
 
-  async #holder(): Promise<Holder> {
+  async #holder(): Promise<SecretHolder> {
     const { identity, nodes } = this.#cluster;
     const { key } = await readNodeFiles(this.#dataDir);
     const { d = '' } = createPrivateKey(key.key).export({ format: 'jwk' });

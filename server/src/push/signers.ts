@@ -11,7 +11,7 @@ import type { KeyPair } from './seals.ts';
 export const CBOR_TYPE = 'application/cbor';
 const TIMEOUT_MS = 10_000;
 /** The push service keeps a message this long for a browser that is switched off. */
-const LIFE_SECONDS = 24 * 3600;
+const MESSAGE_TTL_SECONDS = 24 * 3600;
 /**
  * RFC 8292 lets a token last up to 24 hours. Apple forbids renewing a token more often than hourly, so tokens are
  * renewed once an hour.
@@ -65,7 +65,7 @@ export function ownSigner({ point, jwk }: KeyPair, contact: string, request = fe
         authorization: `vapid t=${tokenFor(new URL(endpoint).origin)}, k=${toBase64url(point)}`,
         'content-encoding': 'aes128gcm',
         'content-type': 'application/octet-stream',
-        ttl: String(LIFE_SECONDS),
+        ttl: String(MESSAGE_TTL_SECONDS),
         // Google gets no topic, because it treats a topic as a collapse key, and after 20 such pushes delivers only one
         // in three minutes (firebase.google.com/docs/cloud-messaging/throttling-and-quotas).
         ...(isListed(endpoint, MOZILLA_AND_APPLE) && { topic: toBase64url(topic) }),

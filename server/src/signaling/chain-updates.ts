@@ -16,7 +16,7 @@ import type { HubSocket } from './hub-socket.ts';
  * A new member's chain is pushed only up to this size. Clients request a longer chain themselves, since many already
  * have most of it.
  */
-const EVIDENCE_BYTES_MAX = 16 * 1024;
+const PUSHED_CHAIN_BYTES_MAX = 16 * 1024;
 
 export interface ChainReader {
   /** Resolves with the entries of a chain, starting at seq `from`. */
@@ -57,5 +57,5 @@ async function chainEntriesFrom(
   if (page === undefined || page.more) return [];
   let bytes = 0;
   for (const { envelope } of page.links) bytes += envelope.length;
-  return bytes > EVIDENCE_BYTES_MAX ? [] : page.links;
+  return bytes > PUSHED_CHAIN_BYTES_MAX ? [] : page.links;
 }

@@ -53,7 +53,7 @@ interface RemoteNode {
 }
 
 /** Collects the parts of another node's full state until all have arrived. */
-interface Staging {
+interface PartialReset {
   readonly boot: number;
   readonly seq: number;
   next: number;
@@ -66,7 +66,7 @@ export class Presence {
   readonly #self: PresenceIdentity;
   readonly #local: Pools = new Map();
   readonly #remote = new Map<string, RemoteNode>();
-  readonly #staging = new Map<string, Staging>();
+  readonly #partialResets = new Map<string, PartialReset>();
   readonly #askedAtMs = new Map<string, number>();
   #pending: ChangeEntry[] = [];
   #seq = 0;
@@ -148,7 +148,7 @@ export class Presence {
   devices(pool: Ref): readonly PresentDevice[] {
     const key = toHex(pool[1]);
     const found = new Map<string, PresentDevice>();
-    for (const [node, pools] of this.#holders()) {
+    for (const [node, pools] of this.#poolsByNode()) {
       for (const [id, entry] of pools.get(key) ?? []) {
         const newest = newer(found.get(id), entry, node);
         if (newest !== undefined) found.set(id, newest);
@@ -180,18 +180,18 @@ export class Presence {
     nowMs: number,
   ): Received {
     const { boot, seq, incarnation } = message;
-    if (message.part === 0) this.#staging.set(node, { boot, seq, next: 0, devices: [] });
-    const staging = this.#staging.get(node);
+    if (message.part === 0) this.#partialResets.set(node, { boot, seq, next: 0, devices: [] });
+    const staging = this.#partialResets.get(node);
     const continues =
       staging?.boot === boot && staging.seq === seq && staging.next === message.part;
     if (staging === undefined || !continues || message.part >= message.parts) {
-      this.#staging.delete(node);
+      this.#partialResets.delete(node);
       return { touched: NO_POOLS, ask: this.#mayAsk(node, nowMs) };
     }
     staging.next += 1;
     staging.devices.push(...message.devices);
     if (staging.next < message.parts) return { touched: NO_POOLS, ask: false };
-    this.#staging.delete(node);
+    this.#partialResets.delete(node);
     const touched = new Set(this.#remote.get(node)?.pools.keys() ?? []);
     const leaseUntilMs = nowMs + PRESENCE_LEASE_MS;
     const held: RemoteNode = { incarnation, boot, seq, leaseUntilMs, pools: new Map(), entries: 0 };
@@ -207,7 +207,7 @@ export class Presence {
     return true;
   }
 
-  #holders(): readonly (readonly [string, Pools])[] {
+  #poolsByNode(): readonly (readonly [string, Pools])[] {
     const remote = [...this.#remote].map(([node, held]) => [node, held.pools] as const);
     return [[this.#self.node, this.#local], ...remote];
   }

@@ -58,19 +58,19 @@ export class SignalingHub {
   readonly anonymousSessions: AnonymousSessions;
   readonly #ports: HubPorts;
   readonly #exchange: PresenceExchange;
-  readonly #pushes: PacedQueue;
+  readonly #frameQueue: PacedQueue;
   readonly #pools = new Map<string, WatchedPool>();
   readonly #watching = new Map<HubSocket, readonly WatchedPool[]>();
   /** The map's keys are user ids in hex. */
   readonly #byUser = new Map<string, Set<HubSocket>>();
-  readonly #changes = new Uint32Array(CHANGE_COUNTERS);
+  readonly #accountChangeCounters = new Uint32Array(CHANGE_COUNTERS);
   /** `watch` requests are numbered, so that one with a slow membership check cannot overwrite a later one. */
   #listsReceived = 0;
   readonly #listNumbers = new WeakMap<HubSocket, number>();
 
   constructor(ports: HubPorts, exchange: PresenceExchange) {
     this.#ports = ports;
-    this.#pushes = new PacedQueue(ports.monotonicMs);
+    this.#frameQueue = new PacedQueue(ports.monotonicMs);
     this.#exchange = exchange;
     this.anchors = new AnchorOffers(ports, exchange);
     const ownSocket = (user: Ref, id: string) => this.#pools.get(toHex(user[1]))?.socketOf(id);
@@ -86,7 +86,7 @@ export class SignalingHub {
 
   /** Returns a counter that rises with each event that may close the user's sockets, such as a suspension. */
   changesOf([slot]: Ref): number {
-    return this.#changes[slot % CHANGE_COUNTERS] ?? 0;
+    return this.#accountChangeCounters[slot % CHANGE_COUNTERS] ?? 0;
   }
 
   watchedBy(socket: HubSocket): readonly Ref[] {
@@ -246,13 +246,15 @@ export class SignalingHub {
    * without an event for each change.
    */
   stateReplaced(): void {
-    for (const slot of this.#changes.keys()) this.#countChange(slot);
+    for (const slot of this.#accountChangeCounters.keys()) this.#countChange(slot);
     for (const socket of this.#watching.keys()) socket.end('CLUSTER_DRAINING');
   }
 
   /** Tells all clients that a node has joined, left, connected or disconnected. */
   nodesChanged(nodes: readonly NodeState[]): void {
-    this.#pushes.add(pushToEach([...this.#watching.keys()], encodeFrame({ type: 'nodes', nodes })));
+    this.#frameQueue.add(
+      pushToEach([...this.#watching.keys()], encodeFrame({ type: 'nodes', nodes })),
+    );
   }
 
   stop(): void {
@@ -265,7 +267,7 @@ export class SignalingHub {
 
   #countChange(slot: number): void {
     const at = slot % CHANGE_COUNTERS;
-    this.#changes[at] = (this.#changes[at] ?? 0) + 1;
+    this.#accountChangeCounters[at] = (this.#accountChangeCounters[at] ?? 0) + 1;
   }
 
   async #refusalForAbsentDevice(
@@ -358,7 +360,7 @@ export class SignalingHub {
 
   #schedulePush(pool: WatchedPool | undefined): void {
     if (pool === undefined || pool.empty) return;
-    pool.schedule(this.#ports.nowMs(), () => this.#pushes.add(this.#pushPresence(pool)));
+    pool.schedule(this.#ports.nowMs(), () => this.#frameQueue.add(this.#pushPresence(pool)));
   }
 
   *#pushPresence(pool: WatchedPool): Generator<undefined> {

@@ -19,7 +19,7 @@ export interface RelayAddress {
 export async function findRelayAddress(
   named: readonly string[],
   local = localAddresses(),
-  sourceOf = sourceTowards,
+  sourceOf = localAddressFor,
 ): Promise<RelayAddress | undefined> {
   const isUsable = (address: string) => isIPv4(address) && !address.startsWith('127.');
   const addresses = [...new Set(named.filter(isUsable))].sort();
@@ -47,7 +47,7 @@ export function localAddresses(): readonly string[] {
 }
 
 /** Returns the local address from which this machine would reach `address`. Connecting a UDP socket sends nothing. */
-async function sourceTowards(address: string): Promise<string | undefined> {
+async function localAddressFor(address: string): Promise<string | undefined> {
   const socket = createSocket('udp4');
   try {
     socket.connect(1, address);

@@ -14,7 +14,7 @@ const CONNECTIONS_PER_USER_MAX = 256;
  * The relay never forwards to addresses of the machine itself, of private networks or of a cloud's internal services
  * (RFC 6890). Without this list a member could use the relay to reach services behind the firewall.
  */
-const DENIED = [
+const DENIED_PEER_RANGES = [
   // These ranges are "this network" and loopback.
   '0.0.0.0-0.255.255.255',
   '127.0.0.0-127.255.255.255',
@@ -77,7 +77,7 @@ export function relayConfiguration(
     'no-tcp-relay',
     'no-rfc5780',
     'no-multicast-peers',
-    ...DENIED.map((range) => `denied-peer-ip=${range}`),
+    ...DENIED_PEER_RANGES.map((range) => `denied-peer-ip=${range}`),
     '',
   ].join('\n');
 }

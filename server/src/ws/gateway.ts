@@ -22,7 +22,7 @@ const SOCKETS_PER_ADDRESS_MAX = 500;
  * A socket may stay open this long without authentication, which is longer than the 2 minutes that browsers allow for a
  * passkey prompt.
  */
-export const ANONYMOUS_LIFE_MS = 180_000;
+export const AUTH_TIMEOUT_MS = 180_000;
 /** A socket that stays silent between two heartbeats is closed. */
 export const HEARTBEAT_MS = 15_000;
 export const SWEEP_MS = 5000;
@@ -190,7 +190,7 @@ export class Gateway {
 
   /** Returns whether the time for authentication is over. A new device that is being paired has a different time limit. */
   #isAuthOverdue(session: Session, nowMs: number): boolean {
-    const late = nowMs - session.from.openedAtMs > ANONYMOUS_LIFE_MS;
+    const late = nowMs - session.from.openedAtMs > AUTH_TIMEOUT_MS;
     return late && !this.#ports.pairings.has(session);
   }
 

@@ -85,6 +85,6 @@ export function userOf(state: SessionState): Ref | undefined {
   return state.device?.user ?? state.enrolled;
 }
 
-export function remember(pools: readonly Ref[], pool: Ref): readonly Ref[] {
+export function withRecentPool(pools: readonly Ref[], pool: Ref): readonly Ref[] {
   return [...pools.filter((other) => !equalRefs(other, pool)), pool].slice(-POOLS_REMEMBERED_MAX);
 }

@@ -30,7 +30,7 @@ export const SOCKET_BUFFER_BYTES_MAX = 4 * 1024 * 1024;
 /** A socket that is being closed has this long to receive its last bytes. */
 const CLOSE_GRACE_MS = 1000;
 /** Errors without a close code in the error table use the WebSocket code for a policy violation (RFC 6455 7.4.1). */
-const CLOSE_POLICY = 1008;
+const POLICY_VIOLATION_CLOSE_CODE = 1008;
 const PENDING_RETRY_AFTER_MS = 1000;
 
 /** A session needs only these members of a WebSocket. */
@@ -188,7 +188,7 @@ export class Session implements HubSocket {
     if (this.#ended) return;
     this.#ended = true;
     this.#counters.refused(code);
-    this.#socket.close(ERRORS[code].close || CLOSE_POLICY, code);
+    this.#socket.close(ERRORS[code].close || POLICY_VIOLATION_CLOSE_CODE, code);
     setTimeout(() => this.#socket.terminate(), CLOSE_GRACE_MS).unref();
   }
 

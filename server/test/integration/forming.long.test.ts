@@ -5,7 +5,7 @@ import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { until } from '@rockpool/system/testing';
 import t from 'tap';
-import { waitingWords } from '../../src/control/start-signal.ts';
+import { askWhatNodeAwaits } from '../../src/control/start-signal.ts';
 import { NodeProcesses } from '../kit/node-processes.ts';
 import { runWith } from '../kit/run-command.ts';
 import { ORIGIN } from '../kit/test-cluster.ts';
@@ -41,7 +41,7 @@ async function loseData(name: string): Promise<void> {
 }
 
 async function waits(name: string, words: RegExp): Promise<void> {
-  await until(async () => words.test(await waitingWords(nodes.dataDir(name))));
+  await until(async () => words.test(await askWhatNodeAwaits(nodes.dataDir(name))));
 }
 
 /** Resolves when each of these nodes is ready, lists only these, and knows three voters in each group. */

@@ -72,13 +72,13 @@ const MISSING_PROPERTY = /^Cannot \w+ properties of \w+ \(\w+ '[\w$#]{1,40}'\)$/
 export function logLine({ level, source, message, cause }: LogEntry): string {
   const causes: string[] = [];
   for (let next = cause; next !== undefined && causes.length < CAUSES_MAX; ) {
-    causes.push(causeInWords(next));
+    causes.push(describeCause(next));
     next = next instanceof Error ? next.cause : undefined;
   }
   return `${level} ${source}: ${message} ${causes.join('; because of ')}`.trimEnd();
 }
 
-function causeInWords(cause: unknown): string {
+function describeCause(cause: unknown): string {
   // A thrown value that is not an Error may be private content, so only its type is logged.
   if (!(cause instanceof Error)) return `A value of type ${typeof cause} was thrown.`;
   // A SyntaxError's message is left out, because the parsers of JSON and of regular expressions quote their input.

@@ -44,7 +44,7 @@ export type EngineErrorCode = ErrorCode | keyof typeof ENGINE_ERRORS;
 export const failed = failuresOf(ENGINE_ERRORS);
 
 /** Returns the failure for a node's refusal, or for a request that no node answered. */
-export function failedBy(refusal: Refusal | 'offline'): Failure {
+export function failureFromRefusal(refusal: Refusal | 'offline'): Failure {
   return failed(refusal === 'offline' ? 'OFFLINE' : refusal.code);
 }
 

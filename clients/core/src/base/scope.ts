@@ -6,10 +6,10 @@ import type { Clock, Platform } from './ports.ts';
 import { stopEach } from './stop-each.ts';
 
 /** Code that only uses a scope gets this type, which cannot close the scope. */
-export type Scope = Omit<OwnScope, 'close'>;
+export type Scope = Omit<ClosableScope, 'close'>;
 
 /** Owns the timers, queues and subscriptions of an open pool or a sign-in. Once the scope is closed, none of its timers runs. */
-export class OwnScope implements Clock {
+export class ClosableScope implements Clock {
   /** A copy of the platform whose clock is this scope, so that closing the scope cancels the timers set through it. */
   readonly platform: Platform;
   readonly #clock: Clock;

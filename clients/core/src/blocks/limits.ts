@@ -74,9 +74,9 @@ export const REQUESTS_PER_SOURCE_MAX = 32;
 /** A source is given as many open requests as it can answer in this time plus one round trip. */
 export const REQUEST_QUEUE_MS = 400;
 /** Extra connections are opened for a download of at least this many blocks. */
-export const EXTRA_BLOCKS_MIN = 8;
+export const EXTRA_CONNECTION_BLOCKS_MIN = 8;
 /** A source forgets which blocks of a file it has handed out when nobody has asked for this long. */
-export const HANDED_OUT_KEPT_MS = 30_000;
+export const HANDED_OUT_EXPIRY_MS = 30_000;
 /** At most this many blocks of one file are requested, being verified or being written at a time. */
 export const BLOCKS_PENDING_MAX = 64;
 /** At most this many requests of one peer are queued. Further requests are refused. */
@@ -119,7 +119,7 @@ export const COPY_TRUSTED_MS = 30 * 86_400_000;
  * When a device confirms again that it has a file, the stored time is updated only if it is this old. Otherwise every
  * new connection would write a row for every file.
  */
-export const COPY_RENEWED_MS = 7 * 86_400_000;
+export const COPY_REFRESH_INTERVAL_MS = 7 * 86_400_000;
 
 /** [FILE-27] If there are at most this many files, all their rows are read at startup. */
 export const FILES_READ_AT_START_MAX = 2_000;

@@ -29,7 +29,7 @@ export interface EngineBasics {
 type Result = ActionResult<unknown>;
 type Call = (...args: unknown[]) => unknown;
 
-interface Declared {
+interface DeclaredAction {
   readonly feature: Feature;
   readonly name: string;
   readonly action: Action<unknown>;
@@ -60,15 +60,15 @@ class ActionRunner {
   /** Actions wait for the start, because before it they would find no account and no pool. */
   readonly #started: Promise<void>;
   /** Resolves when the last queued action has ended. Actions that prompt for a passkey or change a chain are queued. */
-  #last: Promise<unknown>;
+  #lastQueued: Promise<unknown>;
 
   constructor(engine: Engine, started: Promise<void>) {
     this.#engine = engine;
     this.#started = started;
-    this.#last = started;
+    this.#lastQueued = started;
   }
 
-  run(declared: Declared, args: unknown[]): unknown {
+  run(declared: DeclaredAction, args: unknown[]): unknown {
     const { feature, name, action } = declared;
     if (action.on === 'atOnce') {
       const plugin = this.#engine.features.running(feature);
@@ -87,13 +87,13 @@ class ActionRunner {
     });
   }
 
-  async #inPool(declared: Declared, [poolId, ...args]: unknown[]): Promise<Result> {
+  async #inPool(declared: DeclaredAction, [poolId, ...args]: unknown[]): Promise<Result> {
     const { name } = declared;
     const engine = this.#engine;
     await this.#started;
     await engine.replacing;
     const call = { action: name, poolId: poolId as Id, args };
-    const instead = await engine.redirect(call).catch(this.#failure(declared));
+    const instead = await engine.redirect(call).catch(this.#failureHandler(declared));
     if (!instead.ok) return this.#finish(instead);
     // A pool may show entries of another pool that the person has left, and the files of those entries must still open.
     const mayHaveLeft = declared.action.isLocal && instead.value.poolId !== poolId;
@@ -103,11 +103,13 @@ class ActionRunner {
         return failed('CHAIN_UNKNOWN');
       return this.#inOpenPool(declared, openPool, instead.value.args);
     };
-    return engine.sleep.whileOpen([instead.value.poolId], run).catch(this.#failure(declared));
+    return engine.sleep
+      .whileOpen([instead.value.poolId], run)
+      .catch(this.#failureHandler(declared));
   }
 
   async #inOpenPool(
-    declared: Declared,
+    declared: DeclaredAction,
     openPool: PoolInstance,
     args: readonly unknown[],
   ): Promise<Result> {
@@ -123,29 +125,29 @@ class ActionRunner {
     });
   }
 
-  #failure({ feature, name }: Declared) {
+  #failureHandler({ feature, name }: DeclaredAction) {
     return (cause: unknown) => {
       logOf(this.#engine.platform, feature.api.name).error(`${name} has failed.`, cause);
       return failed(codeOf(cause));
     };
   }
 
-  #inOrder(declared: Declared, run: () => Promise<unknown>): Promise<Result> {
+  #inOrder(declared: DeclaredAction, run: () => Promise<unknown>): Promise<Result> {
     const { action } = declared;
-    const fail = this.#failure(declared);
-    const running = (action.order === undefined ? this.#started : this.#last).then(run);
+    const fail = this.#failureHandler(declared);
+    const running = (action.order === undefined ? this.#started : this.#lastQueued).then(run);
     const done = running
       .catch(fail)
       .then((result) => this.#finish(result as Result))
       .catch(fail);
-    if (action.order === 'queued') this.#last = done;
+    if (action.order === 'queued') this.#lastQueued = done;
     return done;
   }
 
   /** Publishes the view first, so that the caller of an action finds its effect there. */
   #finish(result: Result): Result {
     this.#engine.publishNow();
-    if (result.ok || !BEHIND_CODES.includes(result.error.code)) return result;
+    if (result.ok || !SERVERS_BEHIND_CODES.includes(result.error.code)) return result;
     const { isDeviceUnknown, isSuspended, isDeleted, isBehind, versionError } =
       this.#engine.session.view();
     if (isBehind) return failed('SERVERS_BEHIND');
@@ -159,7 +161,7 @@ class ActionRunner {
 }
 
 /** Changes fail with these codes while the servers lack entries of the chain, or do not know this device. */
-const BEHIND_CODES = ['OFFLINE', 'CHAIN_CONFLICT', 'CHAIN_STALE', 'CHAIN_UNKNOWN'];
+const SERVERS_BEHIND_CODES = ['OFFLINE', 'CHAIN_CONFLICT', 'CHAIN_STALE', 'CHAIN_UNKNOWN'];
 
 /** The cast is safe, because each handler's type is checked where its feature is listed in features.ts. */
 function handlerOf(part: object, name: string): Call {

@@ -3,7 +3,7 @@
 
 import type { ServerFrame } from '@rockpool/protocol';
 
-const OF_PEERS: readonly ServerFrame['type'][] = ['online', 'onlineChanged', 'signal'];
+const PEER_FRAME_TYPES: readonly ServerFrame['type'][] = ['online', 'onlineChanged', 'signal'];
 /** When this many frames are buffered, they are released without further waiting. */
 const BUFFERED_FRAMES_MAX = 5_000;
 
@@ -16,7 +16,7 @@ export class BufferedFrames {
   }
 
   add(frame: ServerFrame): void {
-    if (this.#buffered === undefined || !OF_PEERS.includes(frame.type)) this.#handle(frame);
+    if (this.#buffered === undefined || !PEER_FRAME_TYPES.includes(frame.type)) this.#handle(frame);
     else if (this.#buffered.push(frame) >= BUFFERED_FRAMES_MAX) this.#release();
   }
 

@@ -4,7 +4,7 @@ import type { Scope } from '../base/scope.ts';
 import type { BufferedFrames } from './buffered-frames.ts';
 import type { ChainFollower } from './chain-follower.ts';
 import type { DeviceExpiry } from './device-expiry.ts';
-import type { Retries, Tried } from './retries.ts';
+import type { AttemptResult, Retries } from './retries.ts';
 import type { SignedInDeps } from './signed-in.ts';
 import type { WatchList } from './watch-list.ts';
 
@@ -24,7 +24,7 @@ export class CatchUp {
   /** Resolves when the current socket has subscribed to this device's pools, and the TURN servers are known. */
   seesPeers: Promise<unknown> = Promise.resolve();
   /** Resolves when the current socket has sent the node the list of pools whose events this device wants. */
-  #watching = Promise.resolve();
+  #watchListSent = Promise.resolve();
   readonly #deps: CatchUpDeps;
 
   constructor(deps: CatchUpDeps) {
@@ -42,15 +42,15 @@ export class CatchUp {
     engine.signedIn?.sleep.checkDue();
     // Some peers are reachable only through a relay, so frames about peers are buffered until the relays are known.
     const hasRelays = frames.holdUntil(engine.paths.refresh());
-    this.#watching = watchList.sendAndWait();
-    this.seesPeers = Promise.all([hasRelays, this.#watching]);
+    this.#watchListSent = watchList.sendAndWait();
+    this.seesPeers = Promise.all([hasRelays, this.#watchListSent]);
     background(hasRelays);
     background(retries.run('all', () => this.#readChains()));
   }
 
-  async #readChains(): Promise<Tried> {
+  async #readChains(): Promise<AttemptResult> {
     const { engine, follower, expiry, scope } = this.#deps;
-    const refused = await follower.readAll(this.#watching);
+    const refused = await follower.readAll(this.#watchListSent);
     if (scope.isClosed) return undefined;
     if (refused === undefined)
       for (const plugin of engine.features.plugins()) plugin.onPoolsRead?.();

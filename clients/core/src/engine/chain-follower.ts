@@ -10,7 +10,7 @@ import {
   toHex,
 } from '@rockpool/protocol';
 import { logOf } from '../base/log.ts';
-import { type FirstPages, readEach } from '../identity/chains/fetch-chain-entries.ts';
+import { type FirstPages, readChainsConcurrently } from '../identity/chains/fetch-chain-entries.ts';
 import { restoreChains } from '../identity/chains/restore-chains.ts';
 import { newestState } from '../identity/chains/stored-chain.ts';
 import { isTransient } from '../net/session/next-try.ts';
@@ -19,7 +19,7 @@ import type { PoolInstance } from '../pool/pool-instance.ts';
 import { addedDeviceNotices } from './device-notices.ts';
 import { MEMBERS_READ_MAX, POOLS_OPENING_MAX } from './limits.ts';
 import { LostChainEntries } from './lost-chain-entries.ts';
-import type { Retries, Tried } from './retries.ts';
+import type { AttemptResult, Retries } from './retries.ts';
 import type { SignedIn, SignedInDeps } from './signed-in.ts';
 import { say } from './texts.ts';
 
@@ -62,7 +62,7 @@ export class ChainFollower {
    * Reads all chains after a socket was authenticated, because changes may have been missed while offline. `watching`
    * resolves once the socket has subscribed to changes. The chains are read only then, so no change falls in between.
    */
-  async readAll(watching?: Promise<void>): Promise<Tried> {
+  async readAll(watching?: Promise<void>): Promise<AttemptResult> {
     const { session, chains, platform } = this.#engine;
     this.#memberPages = new Map();
     const [answer, members] = await Promise.all([
@@ -88,13 +88,13 @@ export class ChainFollower {
       [...pages.values()].flatMap((it) => (it.chain === 'pool' ? it.links : [])),
     );
     const read = (ref: Ref) => session.online && this.#readPool(ref, pages, queue);
-    await readEach([...ordered, ...others.filter((ref) => this.#isKnown(ref))], read);
+    await readChainsConcurrently([...ordered, ...others.filter((ref) => this.#isKnown(ref))], read);
     if (!session.online) return 'offline';
     // [CLI-32] After a new sign-in, the store may have pools that the person has left, and that are neither listed nor
     // open. Reading them opens them, so that they get erased.
     const remaining = others.filter((ref) => !this.#isKnown(ref));
     logOf(platform, 'engine').spawn(
-      readEach(remaining, read),
+      readChainsConcurrently(remaining, read),
       'A pool that was left is erased later.',
     );
     if (session.hello?.grace !== undefined)
@@ -112,9 +112,9 @@ export class ChainFollower {
     await restoreChains({ chains, ask, clock, isUnknownDevice: true }, account.user);
   }
 
-  async #restoreAll(): Promise<Tried> {
+  async #restoreAll(): Promise<AttemptResult> {
     const { chains, platform, session } = this.#engine;
-    let refused: Tried;
+    let refused: AttemptResult;
     const ask: Ask = async (request) => {
       const answer = await session.request(request);
       if (answer !== 'offline' && !answer.ok && isTransient(answer.code)) refused = answer;
@@ -146,7 +146,7 @@ export class ChainFollower {
     const asked = await chains.firstPages(users.filter(([, id]) => !known.has(toHex(id))));
     // If the combined request is refused, each chain is fetched separately, with retries.
     const pages = new Map([...known, ...(asked instanceof Map ? asked : [])]);
-    await readEach(users, (user) => session.online && this.#refreshUser(user, pages));
+    await readChainsConcurrently(users, (user) => session.online && this.#refreshUser(user, pages));
   }
 
   /**
@@ -276,11 +276,11 @@ export class ChainFollower {
   }
 
   #readOwnChain(pages?: FirstPages): Promise<void> {
-    return this.#retries.run('account', () => this.#tryOwnChain(pages));
+    return this.#retries.run('account', () => this.#readOwnChainOnce(pages));
   }
 
   /** Reads the account's chain, and announces devices that the person's other devices have added. */
-  async #tryOwnChain(pages?: FirstPages): Promise<Tried> {
+  async #readOwnChainOnce(pages?: FirstPages): Promise<AttemptResult> {
     const { chains } = this.#engine;
     const account = this.#engine.account();
     if (account === undefined) return undefined;
@@ -302,14 +302,14 @@ export class ChainFollower {
   }
 
   #readPool(ref: Ref, pages?: FirstPages, queue?: SignedIn): Promise<void> {
-    return this.#retries.run(`open/${toHex(ref[1])}`, () => this.#tryPool(ref, pages, queue));
+    return this.#retries.run(`open/${toHex(ref[1])}`, () => this.#readPoolOnce(ref, pages, queue));
   }
 
   #isKnown(pool: Ref): boolean {
     return this.#engine.pools.has(toHex(pool[1]));
   }
 
-  async #tryPool(ref: Ref, pages?: FirstPages, queue?: SignedIn): Promise<Tried> {
+  async #readPoolOnce(ref: Ref, pages?: FirstPages, queue?: SignedIn): Promise<AttemptResult> {
     const { chains } = this.#engine;
     const refreshed = await chains.refreshPool(ref, undefined, takePage(pages, ref));
     const isNew = chains.pool(ref) !== undefined && !this.#isKnown(ref);

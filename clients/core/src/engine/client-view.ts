@@ -86,7 +86,7 @@ function meView({ engine, plugins, signInWarning }: ViewInput): Me | undefined {
     ...worded({ cannotConnect, signInWarning }),
     devices,
     ...(expiredDevices.length > 0 ? { expiredDevices } : {}),
-    ...leftOpenView(revokedButAcceptedIds(engine), devices),
+    ...incompleteRemovalView(revokedButAcceptedIds(engine), devices),
     passkeys: accountPasskeys(engine),
     ...accountPaperKey(engine),
     ...(isTemporaryDevice(engine) ? { temporaryUntilMs: account.expiry } : {}),
@@ -95,7 +95,7 @@ function meView({ engine, plugins, signInWarning }: ViewInput): Me | undefined {
   return me;
 }
 
-function leftOpenView(
+function incompleteRemovalView(
   open: readonly string[],
   devices: Me['devices'],
 ): Pick<Me, 'leftOpen' | 'isRemoved'> {

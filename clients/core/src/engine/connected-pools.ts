@@ -9,7 +9,7 @@ import type { KnownPool } from '../pool/sleep/sleeping-pool.ts';
 import type { Id } from '../view/entries.ts';
 import type { EngineContext } from './context.ts';
 import { isFollowUpDue } from './follow-up.ts';
-import { IN_USE_MS, NEEDS_DELAY_MS } from './limits.ts';
+import { CONNECTION_CHECK_DELAY_MS, IN_USE_MS } from './limits.ts';
 
 const AGENT_KINDS: readonly unknown[] = ['desktop', 'anchor'];
 
@@ -18,14 +18,17 @@ export class ConnectedPools {
   readonly #scope: Scope;
   #shown: readonly Id[] = [];
   /** Maps each pool in which the person has just acted to the function that cancels the pool's timer. */
-  readonly #used = new Map<Id, () => void>();
+  readonly #inUseTimers = new Map<Id, () => void>();
   /**
    * For each pool in which this device is missing records or files, lists the peers that it has already tried. A peer
    * is removed from the list when it goes offline.
    */
-  readonly #asked = new Map<Id, Set<Id>>();
+  readonly #triedPeers = new Map<Id, Set<Id>>();
   /** Computing these two flags scans all of a pool's files, so they are cached until the pool changes. */
-  readonly #facts = new WeakMap<PoolInstance, { isLacking: boolean; isDownloading: boolean }>();
+  readonly #cachedNeeds = new WeakMap<
+    PoolInstance,
+    { isLacking: boolean; isDownloading: boolean }
+  >();
   /** Preserves each sleeping pool's `peers.met`: the devices that have told it which records they have. */
   readonly #met = new Map<Id, ReadonlySet<Id>>();
   readonly #changed = new Set<Id>();
@@ -34,7 +37,7 @@ export class ConnectedPools {
   constructor(engine: EngineContext, scope: Scope) {
     this.#scope = scope;
     this.#engine = engine;
-    this.#check = new Soon(scope, NEEDS_DELAY_MS, () => {
+    this.#check = new Soon(scope, CONNECTION_CHECK_DELAY_MS, () => {
       const changed = [...this.#changed];
       this.#changed.clear();
       for (const id of changed) this.#reconsider(id);
@@ -63,13 +66,13 @@ export class ConnectedPools {
   }
 
   markUsed(id: Id): void {
-    const cancel = this.#used.get(id);
+    const cancel = this.#inUseTimers.get(id);
     cancel?.();
     const end = () => {
-      this.#used.delete(id);
+      this.#inUseTimers.delete(id);
       this.#reconsider(id);
     };
-    this.#used.set(id, this.#scope.after(IN_USE_MS, end));
+    this.#inUseTimers.set(id, this.#scope.after(IN_USE_MS, end));
     if (cancel === undefined) this.#reconsider(id);
   }
 
@@ -80,14 +83,14 @@ export class ConnectedPools {
 
   /** A device that has gone offline is asked again when it returns, because it may then have what this device lacks. */
   onPathsChanged(id: Id): void {
-    const asked = this.#asked.get(id);
+    const asked = this.#triedPeers.get(id);
     for (const device of asked ?? [])
       if (!this.#engine.mesh.isReachable(id, device)) asked?.delete(device);
   }
 
   /** Forgets which peers were tried, because any of them may have got new data while this device was offline. */
   onOnline(): void {
-    this.#asked.clear();
+    this.#triedPeers.clear();
     this.#met.clear();
   }
 
@@ -101,8 +104,9 @@ export class ConnectedPools {
 
   /** Returns whether the person is using the pool, or some work is running in the pool. */
   isInUse(openPool: PoolInstance): boolean {
-    if (openPool.isOwn || this.isShown(openPool.id) || this.#used.has(openPool.id)) return true;
-    return openPool.isBusy || this.#factsOf(openPool).isDownloading;
+    if (openPool.isOwn || this.isShown(openPool.id) || this.#inUseTimers.has(openPool.id))
+      return true;
+    return openPool.isBusy || this.#needsOf(openPool).isDownloading;
   }
 
   isLacking(openPool: PoolInstance): boolean {
@@ -117,8 +121,8 @@ export class ConnectedPools {
     // on it to have their records, and would not notice if a restore from a backup had lost some.
     if (this.#engine.platform.deviceKind === 'anchor' && !openPool?.peers.met.has(device))
       return 'due';
-    const lacks = openPool ? this.#factsOf(openPool).isLacking : summary?.isLacking;
-    if (lacks && !this.#asked.get(id)?.has(device)) return 'due';
+    const lacks = openPool ? this.#needsOf(openPool).isLacking : summary?.isLacking;
+    if (lacks && !this.#triedPeers.get(id)?.has(device)) return 'due';
     const isInStep = openPool ? hasAllRecords(openPool, device) : summary?.inStep.includes(device);
     return isInStep ? undefined : 'due';
   }
@@ -136,12 +140,12 @@ export class ConnectedPools {
     return AGENT_KINDS.includes(openPool.device(device)?.kind) && !openPool.authors.chatPeople;
   }
 
-  #factsOf(openPool: PoolInstance) {
-    const facts = this.#facts.get(openPool) ?? {
+  #needsOf(openPool: PoolInstance) {
+    const facts = this.#cachedNeeds.get(openPool) ?? {
       isLacking: this.isLacking(openPool),
       isDownloading: isDownloading(openPool),
     };
-    this.#facts.set(openPool, facts);
+    this.#cachedNeeds.set(openPool, facts);
     return facts;
   }
 
@@ -149,13 +153,13 @@ export class ConnectedPools {
     const { openPools, mesh } = this.#engine;
     const openPool = openPools.get(id);
     if (openPool === undefined) return;
-    const before = this.#facts.get(openPool);
+    const before = this.#cachedNeeds.get(openPool);
     // During a download, no peer is recorded as already tried, so that this device reconnects if a source drops out.
     const wasLacking = before?.isLacking && !before.isDownloading;
-    this.#facts.delete(openPool);
-    const asked = [...(this.#asked.get(id) ?? []), ...mesh.connectedDevices(id)];
-    if (wasLacking) this.#asked.set(id, new Set(asked));
-    else if (wasLacking === false && !openPool.history.isReading) this.#asked.delete(id);
+    this.#cachedNeeds.delete(openPool);
+    const asked = [...(this.#triedPeers.get(id) ?? []), ...mesh.connectedDevices(id)];
+    if (wasLacking) this.#triedPeers.set(id, new Set(asked));
+    else if (wasLacking === false && !openPool.history.isReading) this.#triedPeers.delete(id);
     mesh.reconsider(id);
   }
 }

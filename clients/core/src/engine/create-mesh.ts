@@ -63,7 +63,7 @@ export function createMesh(
       const found = engine.connectedPool(pool)?.device(device);
       return found && !chains.isDeleted(found.user) ? found : undefined;
     },
-    ...needsOf(engine),
+    ...connectionPolicyOf(engine),
     awaitedDevices: (pool) => {
       const openPool = openPoolOf(pool);
       const authors = [...(openPool?.files.awaitedAuthors() ?? [])];
@@ -98,7 +98,7 @@ export function createMesh(
   });
 }
 
-function needsOf(engine: MeshEngine) {
+function connectionPolicyOf(engine: MeshEngine) {
   const idOf = ([, id]: Ref) => toHex(id);
   return {
     need: (pool, device) => engine.signedIn?.connected.need(idOf(pool), device),

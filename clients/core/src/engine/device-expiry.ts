@@ -21,7 +21,7 @@ import type { Account } from '../identity/account.ts';
 import { accountHistory } from '../identity/chains/account-history.ts';
 import { newestState } from '../identity/chains/stored-chain.ts';
 import { DEVICE_RENEWAL_MS } from '../identity/limits.ts';
-import { hasOtherKind, renewDevice } from '../identity/renew-device.ts';
+import { hasDeviceKindChanged, renewDevice } from '../identity/renew-device.ts';
 import { replaceExposedKeys } from '../identity/replace-exposed-keys.ts';
 import { loadRetiredKeys, retireKeys } from '../identity/retired-keys.ts';
 import { expiryOf } from '../identity/stored-account.ts';
@@ -34,8 +34,8 @@ import { isTemporaryDevice } from '../identity/temporary-device.ts';
 import type { EngineContext } from './context.ts';
 import {
   DEVICE_EXPIRY_CHECK_MS,
-  DEVICE_REST_MS,
   DEVICE_WARNING_MS,
+  EXTEND_BEFORE_EXPIRY_MS,
   EXTENSION_AGE_MIN_MS,
 } from './limits.ts';
 import { say } from './texts.ts';
@@ -87,7 +87,7 @@ export class DeviceExpiry {
     this.#cancel();
     // The `formerKeys` row exists if this device was stopped between getting new keys and revoking the former keys.
     const isUnfinished = (await platform.store.get(rowKeys.formerKeys)) !== undefined;
-    if (isUnfinished || platform.keys.isExposed || hasOtherKind(this.#deps))
+    if (isUnfinished || platform.keys.isExposed || hasDeviceKindChanged(this.#deps))
       await replaceExposedKeys(this.#deps);
     if (this.#scope.isClosed) return;
     const account = this.#deps.account();
@@ -98,7 +98,7 @@ export class DeviceExpiry {
       this.check().catch((cause) => this.#deps.fail('The sign-in could not be extended.', cause));
     });
     if (account === undefined) return;
-    if (!isTemporary && !platform.onlySends && (await this.#isDue(account))) {
+    if (!isTemporary && !platform.onlySends && (await this.#isExtensionDue(account))) {
       const kept = session.online ? await this.#keepSignedIn(account) : 'offline';
       this.#refusal = kept === 'offline' || kept.ok ? undefined : kept.code;
       this.#deps.changed();
@@ -112,11 +112,11 @@ export class DeviceExpiry {
     return expiryOf(this.#deps.chains, account) - this.#deps.session.nowMs();
   }
 
-  async #isDue(account: Account): Promise<boolean> {
+  async #isExtensionDue(account: Account): Promise<boolean> {
     const { chains, session, platform } = this.#deps;
     const chain = chains.user(account.user);
     const entry = chain && findDevice(newestState(chain), account.device);
-    if (entry === undefined || this.#leftMs(account) >= DEVICE_REST_MS) return false;
+    if (entry === undefined || this.#leftMs(account) >= EXTEND_BEFORE_EXPIRY_MS) return false;
     const addedMs = chain?.entries[entry.addedSeq]?.time ?? 0;
     if (session.nowMs() - addedMs >= EXTENSION_AGE_MIN_MS) return true;
     // New keys normally wait EXTENSION_AGE_MIN_MS before they are extended. The wait is skipped if this device's former
@@ -160,7 +160,7 @@ export class DeviceExpiry {
 
   #extend(account: Account): Promise<Submitted> {
     const build = async ({ ref: user, seq, head: prev }: UserState): Promise<Result<Bytes>> => {
-      if (this.#leftMs(account) >= DEVICE_REST_MS || this.#isRenewed(account))
+      if (this.#leftMs(account) >= EXTEND_BEFORE_EXPIRY_MS || this.#isRenewed(account))
         return refuse('CHAIN_USED', 'the keys were extended or renewed already');
       const time = this.#deps.session.nowMs();
       const expiry = time + DEVICE_EXTENSION_MAX_MS - EXPIRY_MARGIN_MS;

@@ -5,7 +5,7 @@ import { SerialQueue } from '@rockpool/async/serial-queue';
 import { type Ref, toHex } from '@rockpool/protocol';
 import { type Log, logOf, RecentFailures } from '../base/log.ts';
 import type { Capabilities, Platform } from '../base/ports.ts';
-import { OwnScope } from '../base/scope.ts';
+import { ClosableScope } from '../base/scope.ts';
 import type { ChainName } from '../base/store/row-keys.ts';
 import { RowWriter } from '../base/store/row-writer.ts';
 import { type Text, worded } from '../base/text/wording.ts';
@@ -36,7 +36,7 @@ import type { ActionCall, PoolSleep } from './context.ts';
 import { createMesh } from './create-mesh.ts';
 import { DeviceExpiry, type DeviceExpiryDeps } from './device-expiry.ts';
 import { reasonOf, STORE_NEWER, withLog } from './failures.ts';
-import type { Acted, Feature } from './feature.ts';
+import type { AsyncActionResult, Feature } from './feature.ts';
 import { FeatureLoader } from './feature-loader.ts';
 import { ENTRIES_SHOWN, ENTRIES_UNSHOWN } from './limits.ts';
 import { NoticeList } from './notice-list.ts';
@@ -52,12 +52,12 @@ import { watchNetwork, watchVisibility } from './watch-platform.ts';
  * The code that needs an account is preloaded after this delay; a person spends longer than that on the first page.
  * There is no delay if the page was opened by a link such as an invite, which needs that code immediately.
  */
-const ACCOUNT_CODE_DELAY_MS = 1_000;
+const ACCOUNT_PRELOAD_DELAY_MS = 1_000;
 /**
  * All other code is preloaded after this delay. Loading it on demand could fail, because by then the servers may be
  * down, or may serve only the files of a newer release.
  */
-const OTHER_CODE_DELAY_MS = 10_000;
+const FEATURE_PRELOAD_DELAY_MS = 10_000;
 
 const WITHOUT_POOLS: PoolSleep = {
   wake: async () => undefined,
@@ -91,7 +91,7 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
   readonly #publisher: Publisher;
   readonly #log: Log;
   /** This scope closes first when the engine stops. Components that stop later use the platform's own clock. */
-  readonly #scope: OwnScope;
+  readonly #scope: ClosableScope;
   readonly #frames = new BufferedFrames(
     (frame) =>
       this.#scope.isClosed ||
@@ -114,7 +114,7 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
     const platform = withLog(given, (entry) => this.#scope.isClosed || this.failures.write(entry));
     this.#log = logOf(platform, 'engine');
     this.platform = platform;
-    const scope = new OwnScope(platform);
+    const scope = new ClosableScope(platform);
     this.#scope = scope;
     const background = (work: Promise<unknown>) => this.#background(work);
     const retries = new Retries({
@@ -237,7 +237,7 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
     for (const plugin of this.features.plugins()) plugin.onDeleted?.();
   }
 
-  async redirect(call: ActionCall): Acted<ActionCall> {
+  async redirect(call: ActionCall): AsyncActionResult<ActionCall> {
     for (const plugin of this.features.plugins()) {
       const redirected = plugin.redirect?.(call);
       if (redirected !== undefined) return redirected;
@@ -321,10 +321,10 @@ export class Engine implements DeviceExpiryDeps, SignedInDeps {
       watchNetwork(this, () => this.#catchUp.seesPeers),
       watchVisibility(this, this.#publisher),
     );
-    loadAfter(this.platform.arrivalFragment ? 0 : ACCOUNT_CODE_DELAY_MS, () =>
+    loadAfter(this.platform.arrivalFragment ? 0 : ACCOUNT_PRELOAD_DELAY_MS, () =>
       this.auth.prepareSignIn(),
     );
-    loadAfter(OTHER_CODE_DELAY_MS, () => this.features.loadCode('onUse'));
+    loadAfter(FEATURE_PRELOAD_DELAY_MS, () => this.features.loadCode('onUse'));
     for (const plugin of this.features.plugins()) plugin.onStarted?.();
   }
 

@@ -15,7 +15,7 @@ import type { Id } from '../view/entries.ts';
 import type { PoolView } from '../view/pool.ts';
 import type { ActionCall, FeatureContext, SignIn } from './context.ts';
 
-export type Acted<Value = undefined> = Promise<ActionResult<Value>>;
+export type AsyncActionResult<Value = undefined> = Promise<ActionResult<Value>>;
 
 /** Describes one argument that an external program passes: 'entry' for the id of a pool's entry, or else a schema. */
 export type ActionInput = 'entry' | Schema<unknown>;
@@ -61,16 +61,16 @@ export interface Action<Signature = AnyFunction, On = 'device' | 'pool' | 'atOnc
 }
 
 /** Declares an action that is not tied to a pool. It never throws, and the view is updated before it resolves. */
-export function onDevice<Signature extends (...args: never[]) => Acted<unknown>>(
+export function onDevice<Signature extends (...args: never[]) => AsyncActionResult<unknown>>(
   rules: ActionRules = {},
 ): Action<Signature, 'device'> {
   return { ...rules, on: 'device' };
 }
 
 /** Declares an action in a pool of which the person is a member. The action's handler gets the arguments after the pool's id. */
-export function inPool<Signature extends (poolId: Id, ...args: never[]) => Acted<unknown>>(
-  rules: ActionRules = {},
-): Action<Signature, 'pool'> {
+export function inPool<
+  Signature extends (poolId: Id, ...args: never[]) => AsyncActionResult<unknown>,
+>(rules: ActionRules = {}): Action<Signature, 'pool'> {
   return { ...rules, on: 'pool' };
 }
 
@@ -148,7 +148,7 @@ export interface DevicePlugin {
    * Returns the call to run instead of `call`, for a feature that shows entries in another pool. Returns undefined if
    * the call does not concern the feature.
    */
-  redirect?(call: ActionCall): Acted<ActionCall> | undefined;
+  redirect?(call: ActionCall): AsyncActionResult<ActionCall> | undefined;
   /** Writes into a pool what its members should know of the person, unless that is written already. */
   introduce?(openPool: OpenPool): Promise<unknown>;
   /** Returns the ids of the entries whose files must stay on this device. */

@@ -14,7 +14,7 @@ import type { PoolDevice } from '../pool/members/members.ts';
 import type { PoolInstance } from '../pool/pool-instance.ts';
 import { entryOf } from '../records/logs/log-ends.ts';
 import type { EngineContext } from './context.ts';
-import { FOLLOW_UP_DELAY_MS, RETRY_MAX_MS } from './limits.ts';
+import { REMOVAL_CHECK_DELAY_MS, RETRY_MAX_MS } from './limits.ts';
 import { LogEndWaits } from './log-end-waits.ts';
 
 export class RemovalFollowUp {
@@ -25,7 +25,7 @@ export class RemovalFollowUp {
   readonly #cancelWaits = new Map<string, () => void>();
   readonly #queue = new SerialQueue();
   #cancelTimer: (() => void) | undefined;
-  #refusals = 0;
+  #retryCount = 0;
 
   constructor(engine: EngineContext, scope: Scope) {
     this.#engine = engine;
@@ -36,7 +36,7 @@ export class RemovalFollowUp {
    * Must be called when a chain has grown, when records of a revoked device have arrived, and when another device was
    * heard from.
    */
-  runSoon(delayMs = FOLLOW_UP_DELAY_MS): void {
+  runSoon(delayMs = REMOVAL_CHECK_DELAY_MS): void {
     this.#cancelTimer ??= this.#scope.after(delayMs, () => {
       this.#cancelTimer = undefined;
       void this.run();
@@ -61,11 +61,11 @@ export class RemovalFollowUp {
       if (openPool.isMember && !openPool.isOwn) refusals.push(...(await this.#followUp(openPool)));
     }
     if (!refusals.some(({ code }) => isTransient(code))) {
-      this.#refusals = 0;
+      this.#retryCount = 0;
       return;
     }
-    const pauses = { firstMs: FOLLOW_UP_DELAY_MS, maxMs: RETRY_MAX_MS };
-    this.runSoon(backoffMs(pauses, this.#refusals++, platform.random));
+    const pauses = { firstMs: REMOVAL_CHECK_DELAY_MS, maxMs: RETRY_MAX_MS };
+    this.runSoon(backoffMs(pauses, this.#retryCount++, platform.random));
   }
 
   /** Each chain change is recomputed before each attempt, because another device may have made it in the meantime. */
@@ -78,7 +78,7 @@ export class RemovalFollowUp {
       const id = toHex(device.device);
       if (endOfLogs(openPool, device) === undefined) this.#waits.forget(openPool, id);
       else {
-        const mayWait = await this.#mayWait(openPool, id);
+        const mayWait = await this.#isStillWaitingForRecords(openPool, id);
         const waits = () => mayWait && mayLackRecords(openPool, id);
         ends.push(() => (waits() ? undefined : endOfLogs(openPool, device)));
       }
@@ -92,7 +92,7 @@ export class RemovalFollowUp {
             inviteWithdrawal(engine, openPool, id),
       ),
       ...[...openPool.review.keptEnds().keys()].map(
-        (subject) => () => repeatedRuling(openPool, subject),
+        (subject) => () => rulingAsChainChange(openPool, subject),
       ),
     ];
     const refusals: Refusal[] = [];
@@ -105,7 +105,7 @@ export class RemovalFollowUp {
     return refusals;
   }
 
-  async #mayWait(openPool: PoolInstance, device: string): Promise<boolean> {
+  async #isStillWaitingForRecords(openPool: PoolInstance, device: string): Promise<boolean> {
     const [name, leftMs] = [`${openPool.id}/${device}`, await this.#waits.leftMs(openPool, device)];
     this.#cancelWaits.get(name)?.();
     if (leftMs <= 0) return false;
@@ -132,7 +132,7 @@ export function isFollowUpDue(engine: EngineContext, openPool: PoolInstance): bo
     members
       .openInvites(engine.session.nowMs())
       .some(({ id }) => inviteWithdrawal(engine, openPool, id)) ||
-    [...review.keptEnds().keys()].some((subject) => repeatedRuling(openPool, subject))
+    [...review.keptEnds().keys()].some((subject) => rulingAsChainChange(openPool, subject))
   );
 }
 
@@ -193,7 +193,7 @@ function inviteWithdrawal(
  * [POOL-9] Builds a `pool.end` chain entry that copies a ruling on which of a removed member's or device's records to
  * keep. In the chain, the ruling outlasts the log in which it was written.
  */
-function repeatedRuling(openPool: PoolInstance, subject: string): PoolChange | undefined {
+function rulingAsChainChange(openPool: PoolInstance, subject: string): PoolChange | undefined {
   const statement = openPool.chainEnds.newest(subject);
   if (statement === undefined) return undefined;
   const { user, device } = statement;

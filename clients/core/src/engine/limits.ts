@@ -24,10 +24,10 @@ export const EXTENSION_AGE_MIN_MS = 8 * 3600 * 1000;
  * A device extends its sign-in when less than this time remains. The days beyond a year cover leap years and the pause
  * between checks.
  */
-export const DEVICE_REST_MS = 370 * 24 * 3600 * 1000;
+export const EXTEND_BEFORE_EXPIRY_MS = 370 * 24 * 3600 * 1000;
 
 /** Chain changes and incoming records are batched for this long before a device checks what it must do after a removal. */
-export const FOLLOW_UP_DELAY_MS = 1_000;
+export const REMOVAL_CHECK_DELAY_MS = 1_000;
 /**
  * A device waits this long for records of a removed device that other peers may have, and then ends the removed
  * device's logs without those records.
@@ -53,7 +53,7 @@ export const ENTRIES_UNSHOWN = 100;
 /** A pool counts as in use for this long after an action in the pool, and after the pool was last on the screen. */
 export const IN_USE_MS = 20_000;
 /** A pool's changes are batched for this long before the pool checks which connections it needs. */
-export const NEEDS_DELAY_MS = 50;
+export const CONNECTION_CHECK_DELAY_MS = 50;
 /** A pool stays open for this long after each event, so that its plugins' short timers fire before it sleeps. */
 export const QUIET_MS = 3_000;
 export const SLEEP_CHECK_MS = 1_000;
@@ -68,7 +68,7 @@ export const POOLS_OPENING_MAX = 4;
 export const WOKEN_LATELY_MAX = 32;
 export const WOKEN_LATELY_MS = 10_000;
 /** A pool opened for the first time counts as loading until its first message arrives, but at most for this long. */
-export const FIRST_FILL_MS = 3_000;
+export const FIRST_MESSAGE_WAIT_MS = 3_000;
 export const POOLS_FILLING_MAX = 8;
 export const FILLING_CHECK_MS = 100;
 

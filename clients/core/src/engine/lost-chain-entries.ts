@@ -4,20 +4,20 @@
 
 import { SerialQueue } from '@rockpool/async/serial-queue';
 import { findDevice, type Ref, toHex } from '@rockpool/protocol';
-import { isJustMade } from '../identity/chains/placeholder.ts';
-import { type RestoredChain, showLostChainEntries } from '../identity/chains/restore-chains.ts';
+import { isNewAccount } from '../identity/chains/placeholder.ts';
+import { offerLostChainEntries, type RestoredChain } from '../identity/chains/restore-chains.ts';
 import { newestState } from '../identity/chains/stored-chain.ts';
 import { isTransient } from '../net/session/next-try.ts';
 import type { Ask } from '../net/session/node-request.ts';
 import type { WhyUnknown } from '../net/session/refusals.ts';
 import type { EngineContext } from './context.ts';
-import type { Retries, Tried } from './retries.ts';
+import type { AttemptResult, Retries } from './retries.ts';
 
 /**
  * The missing chain entries are offered to the servers again at this interval. The device must poll, because it is not
  * told when a grace period ends, or when another node has received the entries.
  */
-const SHOW_PAUSE_MS = 5 * 60_000;
+const REOFFER_INTERVAL_MS = 5 * 60_000;
 
 export class LostChainEntries {
   readonly #engine: EngineContext;
@@ -47,7 +47,7 @@ export class LostChainEntries {
     if (this.#unresolved.has(toHex(id)) && this.#checked.ids.delete(toHex(id))) await this.check();
   }
 
-  async #check(): Promise<Tried> {
+  async #check(): Promise<AttemptResult> {
     const { chains, session } = this.#engine;
     const { hello } = session;
     if (this.#checked.hello !== hello) this.#checked = { hello, ids: new Set() };
@@ -76,15 +76,15 @@ export class LostChainEntries {
       await this.check();
       return undefined;
     };
-    if (session.online) this.#retries.runLater('lost/again', again, SHOW_PAUSE_MS);
+    if (session.online) this.#retries.runLater('lost/again', again, REOFFER_INTERVAL_MS);
     return undefined;
   }
 
   /** Resolves to whether the servers still lack entries of the chain, or to the refusal if they could not answer. */
-  async #isLacking(chain: RestoredChain): Promise<boolean | Tried> {
+  async #isLacking(chain: RestoredChain): Promise<boolean | AttemptResult> {
     const { chains, session, platform } = this.#engine;
     const { name, ref } = chain;
-    let refused: Tried;
+    let refused: AttemptResult;
     const ask: Ask = async (request) => {
       // A node may lag behind the others, unless it is asked for a fresh read.
       const fresh = request.type === 'fetch' ? ({ ...request, fresh: 1 } as const) : request;
@@ -92,7 +92,7 @@ export class LostChainEntries {
       if (answer === 'offline' || (!answer.ok && isTransient(answer.code))) refused = answer;
       return answer;
     };
-    const isDenied = await showLostChainEntries({ chains, ask, clock: platform.clock }, chain);
+    const isDenied = await offerLostChainEntries({ chains, ask, clock: platform.clock }, chain);
     // A fork raises its own alarm, and no grace period can merge the two histories.
     if (chains.isForked(name, ref)) return refused ?? false;
     await (name === 'user' ? chains.refreshUser(ref, ask) : chains.refreshPool(ref, ask));
@@ -128,12 +128,12 @@ export class LostChainEntries {
     if (answer.code !== 'CHAIN_UNKNOWN') return undefined;
     // Servers delete a new account that joins no pool. Such an account is gone for good, because restoring an account
     // requires a pool membership.
-    if (isJustMade(chain) && pools.length === 0) return 'account';
+    if (isNewAccount(chain) && pools.length === 0) return 'account';
     const { clock } = platform;
-    if (Math.abs(clock.nowMs() - this.#shownUnknownMs) < SHOW_PAUSE_MS) return 'forgotten';
+    if (Math.abs(clock.nowMs() - this.#shownUnknownMs) < REOFFER_INTERVAL_MS) return 'forgotten';
     this.#shownUnknownMs = clock.nowMs();
     for (const target of [{ name: 'user', ref } as const, ...pools])
-      await showLostChainEntries({ chains, ask, clock, isUnknownDevice: true }, target);
+      await offerLostChainEntries({ chains, ask, clock, isUnknownDevice: true }, target);
     return 'forgotten';
   }
 }

@@ -16,10 +16,10 @@ import {
 } from './limits.ts';
 
 /** A node applies its Raft groups independently, so it may list a pool or user and yet refuse to serve that chain. */
-const LAGGING: readonly ErrorCode[] = ['CHAIN_UNKNOWN', 'CHAIN_STALE'];
+const LAGGING_NODE_CODES: readonly ErrorCode[] = ['CHAIN_UNKNOWN', 'CHAIN_STALE'];
 
 /** The outcome of one attempt is undefined if nothing remains to be done. */
-export type Tried = Refreshed | Refused | undefined;
+export type AttemptResult = Refreshed | Refused | undefined;
 
 export interface RetriesDeps {
   readonly clock: Clock;
@@ -40,7 +40,7 @@ export class Retries {
   }
 
   /** Resolves after the first attempt. Replaces waiting work of the same name. */
-  async run(name: string, work: () => Promise<Tried>, tries = 0): Promise<void> {
+  async run(name: string, work: () => Promise<AttemptResult>, tries = 0): Promise<void> {
     const { random, isOnline } = this.#deps;
     const generation = this.#generation;
     this.#cancel(name);
@@ -56,7 +56,7 @@ export class Retries {
   }
 
   /** Replaces waiting work of the same name. */
-  runLater(name: string, work: () => Promise<Tried>, waitMs: number, tries = 0): void {
+  runLater(name: string, work: () => Promise<AttemptResult>, waitMs: number, tries = 0): void {
     const { clock, background } = this.#deps;
     this.#cancel(name);
     const again = () => background(this.run(name, work, tries));
@@ -75,9 +75,9 @@ export class Retries {
   }
 }
 
-function isWorthRetry(tried: Tried, tries: number): boolean {
+function isWorthRetry(tried: AttemptResult, tries: number): boolean {
   if (typeof tried !== 'object') return tried === 'offline';
-  return LAGGING.includes(tried.code)
+  return LAGGING_NODE_CODES.includes(tried.code)
     ? tries + 1 < LAGGING_NODE_TRIES_MAX
     : isTransient(tried.code);
 }

@@ -3,7 +3,7 @@
 import type { Ref } from '@rockpool/protocol';
 import { findFormerMember, findMember, toHex } from '@rockpool/protocol';
 import { logOf } from '../base/log.ts';
-import { OwnScope } from '../base/scope.ts';
+import { ClosableScope } from '../base/scope.ts';
 import { type ChainName, rowKeys } from '../base/store/row-keys.ts';
 import { Swarm } from '../blocks/files/swarm.ts';
 import type { Account } from '../identity/account.ts';
@@ -73,7 +73,7 @@ export class SignedIn implements SignIn {
     for (const openPool of this.#engine.openPools.values()) readMembers(openPool);
     this.#outdatePoolsOf(this.account.user);
   });
-  readonly scope: OwnScope;
+  readonly scope: ClosableScope;
   readonly mailbox: MailboxService;
   readonly sleepingNamespaces: SleepingNamespaces;
   readonly connected: ConnectedPools;
@@ -90,7 +90,7 @@ export class SignedIn implements SignIn {
     const { platform, writer, session, openPools } = engine;
     this.#engine = engine;
     this.account = account;
-    this.scope = new OwnScope(platform);
+    this.scope = new ClosableScope(platform);
     this.mailbox = new MailboxService(engine, this.scope);
     this.sleepingNamespaces = new SleepingNamespaces(this.mailbox);
     this.values = new SharedValues({

@@ -8,7 +8,7 @@ import type { PoolInstance } from '../pool/pool-instance.ts';
 import { isTextOrFile } from '../pool/relations/aggregate-entry.ts';
 import { SleepingPool } from '../pool/sleep/sleeping-pool.ts';
 import { summarize } from '../pool/sleep/summarize.ts';
-import { basisOf, type Summary, unopenedSummary } from '../pool/sleep/summary.ts';
+import { type Summary, summaryFingerprintOf, unopenedSummary } from '../pool/sleep/summary.ts';
 import type { Id } from '../view/entries.ts';
 import type { ConnectedPools } from './connected-pools.ts';
 import type { EngineContext, PoolSleep } from './context.ts';
@@ -17,7 +17,7 @@ import { isErasingDue } from './left-pools.ts';
 import {
   DUE_CHECK_MAX_MS,
   FILLING_CHECK_MS,
-  FIRST_FILL_MS,
+  FIRST_MESSAGE_WAIT_MS,
   FIRST_POOL_ALONE_MS,
   POOLS_FILLING_MAX,
   POOLS_OPENING_MAX,
@@ -52,7 +52,7 @@ export class Sleep implements PoolSleep {
   readonly #triedMs = new WeakMap<SleepingPool, number>();
   /** The map has the summaries of the pools that are closing because the engine stops. */
   readonly #closingSummaries = new Map<Id, Summary>();
-  #opening = 0;
+  #openingCount = 0;
   #defersUnopened = false;
   /** The flag is true just after the start, while due pools wait so that the first shown pool can load alone. */
   #isFirstPoolLoading = false;
@@ -102,7 +102,8 @@ export class Sleep implements PoolSleep {
   onChainsRead(): void {
     const [{ chains }, account] = [this.#engine, this.#engine.account()];
     for (const { id, ref, summary } of this.#sleeping)
-      if (account && summary.basis !== basisOf(chains, ref, account.device)) this.outdate(id);
+      if (account && summary.basis !== summaryFingerprintOf(chains, ref, account.device))
+        this.outdate(id);
   }
 
   get #sleeping(): readonly SleepingPool[] {
@@ -112,7 +113,7 @@ export class Sleep implements PoolSleep {
   async wake(id: Id): Promise<PoolInstance | undefined> {
     const { openPools, pools } = this.#engine;
     if (pools.get(id)?.summary) await this.whileOpen([id], () => undefined);
-    this.#keep(id, QUIET_MS);
+    this.#stayOpenFor(id, QUIET_MS);
     openPools.get(id)?.activate();
     return openPools.get(id);
   }
@@ -134,12 +135,12 @@ export class Sleep implements PoolSleep {
       return await work();
     } finally {
       this.#holds.delete(keptOpen);
-      for (const id of keptOpen) this.#keep(id, QUIET_MS);
+      for (const id of keptOpen) this.#stayOpenFor(id, QUIET_MS);
     }
   }
 
   keepOpen(id: Id, forMs: number): void {
-    this.#keep(id, forMs);
+    this.#stayOpenFor(id, forMs);
     const pool = this.#engine.pools.get(id);
     if (pool?.summary) void this.#open(pool.ref);
   }
@@ -151,7 +152,7 @@ export class Sleep implements PoolSleep {
       this.#waking.request();
     } else this.#engine.openPools.get(id)?.activate();
     this.#rows.markDue(id);
-    this.#keep(id, QUIET_MS);
+    this.#stayOpenFor(id, QUIET_MS);
   }
 
   /**
@@ -166,7 +167,7 @@ export class Sleep implements PoolSleep {
 
   onOpened(openPool: PoolInstance, slept: Summary | undefined): void {
     this.#opened.set(openPool, { ms: this.#nowMs(), slept });
-    this.#keep(openPool.id, QUIET_MS);
+    this.#stayOpenFor(openPool.id, QUIET_MS);
   }
 
   onStarted(): void {
@@ -195,32 +196,34 @@ export class Sleep implements PoolSleep {
    * those pools first.
    */
   saveSummaries(): void {
-    for (const openPool of [...this.#mayClose(), ...this.#shown()])
-      if (this.#isRead(openPool)) this.#saveWhileOpen(openPool);
+    for (const openPool of [...this.#closablePools(), ...this.#shown()])
+      if (this.#isUpToDate(openPool)) this.#saveWhileOpen(openPool);
   }
 
   /** Closes all pools. Closing writes rows, which removes a pool's summary, so the summaries are saved afterwards. */
   async closeAll(): Promise<void> {
-    for (const openPool of [...this.#mayClose(), ...this.#shown()].filter((it) => this.#isRead(it)))
+    for (const openPool of [...this.#closablePools(), ...this.#shown()].filter((it) =>
+      this.#isUpToDate(it),
+    ))
       this.#closingSummaries.set(openPool.id, { ...summarize(openPool, false), dueMs: 0 });
     await Promise.all([...this.#engine.openPools.values()].map((openPool) => openPool.close()));
     for (const [id, summary] of this.#closingSummaries) this.#rows.save(id, summary);
   }
 
   #onWritten(id: Id, isRecord: boolean): void {
-    this.#keep(id, 0);
+    this.#stayOpenFor(id, 0);
     if (!isRecord) return;
     this.#closingSummaries.delete(id);
     this.outdate(id);
   }
 
-  #keep(id: Id, forMs: number): void {
+  #stayOpenFor(id: Id, forMs: number): void {
     if (!this.#engine.platform.poolsSleep) return;
     this.#untilMs.set(id, Math.max(this.#untilMs.get(id) ?? 0, this.#nowMs() + forMs));
     this.#check.request();
   }
 
-  #mayClose(): readonly PoolInstance[] {
+  #closablePools(): readonly PoolInstance[] {
     const { openPools, platform } = this.#engine;
     const all = platform.poolsSleep ? [...openPools.values()] : [];
     return all.filter(({ id, isOwn }) => !isOwn && !this.#deps.connected.isShown(id));
@@ -234,18 +237,18 @@ export class Sleep implements PoolSleep {
   }
 
   /** Returns whether the open pool reflects everything in its stored rows. */
-  #isRead(openPool: PoolInstance): boolean {
+  #isUpToDate(openPool: PoolInstance): boolean {
     return openPool.isRead && !this.#rows.isWriting(openPool.id);
   }
 
   #checkOpenPools(): void {
     const { mesh } = this.#engine;
     for (const openPool of this.#shown()) {
-      if (this.#isRead(openPool)) this.#saveWhileOpen(openPool);
+      if (this.#isUpToDate(openPool)) this.#saveWhileOpen(openPool);
       else this.#check.request();
     }
-    const openPools = this.#mayClose();
-    for (const openPool of openPools.filter((it) => this.#isRead(it))) {
+    const openPools = this.#closablePools();
+    for (const openPool of openPools.filter((it) => this.#isUpToDate(it))) {
       const { id } = openPool;
       const isKept =
         this.#nowMs() < (this.#untilMs.get(id) ?? 0) || [...this.#holds].some((it) => it.has(id));
@@ -303,17 +306,17 @@ export class Sleep implements PoolSleep {
     const lately = [...openPools.values()].filter(
       (it) => this.#nowMs() - (this.#opened.get(it)?.ms ?? 0) < WOKEN_LATELY_MS,
     );
-    const filling = this.#filling();
+    const filling = this.#poolsAwaitingFirstMessage();
     // While a shown pool waits for its first message, no other pool opens and competes for the connection.
     const isAwaited = filling.some(({ id }) => this.#deps.connected.isShown(id));
     const beside = isAwaited ? 0 : POOLS_FILLING_MAX - filling.length;
     const count =
-      Math.min(POOLS_OPENING_MAX, WOKEN_LATELY_MAX - lately.length, beside) - this.#opening;
+      Math.min(POOLS_OPENING_MAX, WOKEN_LATELY_MAX - lately.length, beside) - this.#openingCount;
     for (const pool of due.sort((a, b) => newestMs(b) - newestMs(a)).slice(0, Math.max(0, count))) {
       this.#triedMs.set(pool, nowMs);
-      this.#opening += 1;
+      this.#openingCount += 1;
       void this.#open(pool.ref).then(() => {
-        this.#opening -= 1;
+        this.#openingCount -= 1;
         this.#waking.request();
       });
     }
@@ -326,17 +329,20 @@ export class Sleep implements PoolSleep {
   }
 
   /** Returns the pools that have just opened for the first time and are waiting for their first message. */
-  #filling(): readonly PoolInstance[] {
+  #poolsAwaitingFirstMessage(): readonly PoolInstance[] {
     return [...this.#engine.openPools.values()].filter((openPool) => {
       const { ms = 0, slept } = this.#opened.get(openPool) ?? {};
-      const isYoung = slept?.isUnopened && this.#nowMs() < ms + FIRST_FILL_MS;
+      const isYoung = slept?.isUnopened && this.#nowMs() < ms + FIRST_MESSAGE_WAIT_MS;
       return isYoung && !openPool.view().entries.some(isTextOrFile);
     });
   }
 
   /** Returns whether any pool that is new on this device is still waiting to be opened or to receive its first message. */
   get isFilling(): boolean {
-    return this.#sleeping.some(({ summary }) => summary.isUnopened) || this.#filling().length > 0;
+    return (
+      this.#sleeping.some(({ summary }) => summary.isUnopened) ||
+      this.#poolsAwaitingFirstMessage().length > 0
+    );
   }
 
   #open(ref: Ref): Promise<unknown> {

@@ -4,7 +4,7 @@
 import type { Ref } from '@rockpool/protocol';
 import type { Clock } from '../base/ports.ts';
 import type { Session } from '../net/session/session.ts';
-import type { Retries, Tried } from './retries.ts';
+import type { AttemptResult, Retries } from './retries.ts';
 
 const DELAY_MS = 5;
 /**
@@ -54,7 +54,7 @@ export class WatchList {
     return tried;
   }
 
-  async #send(): Promise<Tried> {
+  async #send(): Promise<AttemptResult> {
     const pools = this.#deps.pools();
     if (pools.length === 0) return undefined;
     if (pools.length >= LONG_LIST_POOLS) this.#longListSentMs = this.#deps.clock.nowMs();

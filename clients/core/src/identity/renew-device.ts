@@ -27,7 +27,7 @@ const renewalSchema = map({ v: oneOf(1), keys: text(64) });
 const ROW_BYTES_MAX = 128;
 
 /** Returns whether this device has become, or has stopped being, an always-on device since it got its keys. */
-export function hasOtherKind(context: AccountContext): boolean {
+export function hasDeviceKindChanged(context: AccountContext): boolean {
   const account = context.account();
   const chain = account && context.chains.user(account.user);
   const kind = chain && findDevice(newestState(chain), account.device)?.keys.kind;
@@ -54,7 +54,7 @@ export async function renewDevice(
     ];
     return { ok: true, value: encodeEnvelope({ v: 1, link: chainEntry, own, sigs }) };
   });
-  if (isFinal(submitted)) return submitted;
+  if (isDefinitelyRefused(submitted)) return submitted;
   await context.chains.refreshUser(account.user);
   const chain = context.chains.user(account.user);
   const entry = chain && findDevice(newestState(chain), device);
@@ -70,7 +70,9 @@ export async function renewDevice(
  * Returns whether the chain entry was definitely refused. Otherwise the entry may be in the chain, accepted either now
  * or in an earlier attempt whose answer was lost.
  */
-function isFinal(submitted: Submitted): submitted is Exclude<Submitted, { ok: true } | 'offline'> {
+function isDefinitelyRefused(
+  submitted: Submitted,
+): submitted is Exclude<Submitted, { ok: true } | 'offline'> {
   return submitted !== 'offline' && !submitted.ok && submitted.code !== 'CHAIN_USED';
 }
 

@@ -14,7 +14,7 @@ import {
 import { rowKeys } from '../base/store/row-keys.ts';
 import type { Account } from './account.ts';
 import type { AccountContext } from './context.ts';
-import { hasOtherKind, renewDevice } from './renew-device.ts';
+import { hasDeviceKindChanged, renewDevice } from './renew-device.ts';
 import { retireKeys } from './retired-keys.ts';
 import { revokeKeys, revokeRetiredKeys } from './sign-out.ts';
 import { isTemporaryDevice } from './temporary-device.ts';
@@ -34,7 +34,7 @@ export async function replaceExposedKeys(deps: ExposedKeysDeps): Promise<void> {
   await revokeFormerKeys(deps);
   const account = deps.account();
   if (account === undefined) return;
-  if (!hasOtherKind(deps) && !(await platform.keys.isExposed?.(account.keys))) return;
+  if (!hasDeviceKindChanged(deps) && !(await platform.keys.isExposed?.(account.keys))) return;
   // The keys from before the last renewal are revoked too, because they are no better protected.
   const retired = await revokeRetiredKeys(deps);
   if (retired === 'offline' || !retired.ok) return;

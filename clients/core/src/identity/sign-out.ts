@@ -22,15 +22,19 @@ export async function signOut(context: AccountContext): Promise<ActionResult> {
   const account = context.account();
   if (account === undefined) return resultOf(refuse('AUTH_REQUIRED', 'this device has no account'));
   const retired = await revokeRetiredKeys(context);
-  if (retired === 'offline' || !retired.ok) return orDisconnected(context, resultOf(retired));
-  return orDisconnected(context, resultOf(await revokeKeys(context, account)));
+  if (retired === 'offline' || !retired.ok)
+    return succeedIfDeviceUnknown(context, resultOf(retired));
+  return succeedIfDeviceUnknown(context, resultOf(await revokeKeys(context, account)));
 }
 
 /**
  * Treats a lost connection as success if the servers no longer know this device. A node may close the connection before
  * it confirms the chain entry that revokes the device.
  */
-export function orDisconnected({ session }: AccountContext, result: ActionResult): ActionResult {
+export function succeedIfDeviceUnknown(
+  { session }: AccountContext,
+  result: ActionResult,
+): ActionResult {
   const isOffline = !result.ok && result.error.code === 'OFFLINE';
   return isOffline && session.view().isDeviceUnknown === true ? succeeded() : result;
 }

@@ -14,14 +14,18 @@ import {
   type UserState,
 } from '@rockpool/protocol';
 import type { ActionResult } from '../base/result.ts';
-import { failedBy, succeeded } from '../base/result.ts';
+import { failureFromRefusal, succeeded } from '../base/result.ts';
 import type { ChainName } from '../base/store/row-keys.ts';
 import { newestState, type PoolChain } from './chains/stored-chain.ts';
 import type { AccountContext } from './context.ts';
 
 const TRIES_MAX = 4;
 /** The refusals worth a retry. CHAIN_LEVEL (cluster version too low) ends once a rolling upgrade has finished. */
-const RETRIED: readonly Refusal['code'][] = ['CHAIN_CONFLICT', 'CHAIN_STALE', 'CHAIN_LEVEL'];
+const RETRYABLE_CODES: readonly Refusal['code'][] = [
+  'CHAIN_CONFLICT',
+  'CHAIN_STALE',
+  'CHAIN_LEVEL',
+];
 
 export type Submitted = Result<undefined> | 'offline';
 
@@ -89,7 +93,7 @@ async function submit(
         await context.chains.addAcceptedChainEntry(chain, ref, { envelope, time });
       return { ok: true, value: undefined };
     }
-    if (!RETRIED.includes(answer.code) || answer.code === final) return answer;
+    if (!RETRYABLE_CODES.includes(answer.code) || answer.code === final) return answer;
     last = answer;
     await refresh();
     await context.session.backOff(tries);
@@ -115,14 +119,14 @@ export async function signStatement(context: AccountContext, statement: Bytes): 
 }
 
 export function resultOf(submitted: Submitted): ActionResult {
-  return submitted !== 'offline' && submitted.ok ? succeeded() : failedBy(submitted);
+  return submitted !== 'offline' && submitted.ok ? succeeded() : failureFromRefusal(submitted);
 }
 
-type Own<Statement> = Omit<Statement, 'v' | 'pool' | 'seq' | 'prev' | 'time' | 'author'>;
+type PayloadOf<Statement> = Omit<Statement, 'v' | 'pool' | 'seq' | 'prev' | 'time' | 'author'>;
 export type PoolChange =
-  | ({ readonly v: 2 } & Own<Extract<PoolEnd, { v: 2 }>>)
-  | Own<PoolRoleChange>
-  | Own<PoolWithdraw>;
+  | ({ readonly v: 2 } & PayloadOf<Extract<PoolEnd, { v: 2 }>>)
+  | PayloadOf<PoolRoleChange>
+  | PayloadOf<PoolWithdraw>;
 
 /**
  * Adds the change to the pool's chain, signed by this device. If `wanted` is a function, it is called before each

@@ -31,7 +31,7 @@ export type LogSlice = Slice & Source & { readonly logKey: string };
  * Records the ranges that this device has requested from one stream. A range is not requested again until the log or
  * the stream changes.
  */
-interface Asked {
+interface RequestedRanges {
   /** The first seq that the log lacked when the ranges were requested. */
   readonly neededFrom: number;
   ranges: readonly Range[];
@@ -49,13 +49,13 @@ export class RecordFetcher {
   readonly #namespace: Namespace;
   readonly #index: StreamIndex;
   /** The map's keys are stream ids. */
-  readonly #asked = new Map<string, Asked>();
+  readonly #asked = new Map<string, RequestedRanges>();
   /** The set has the streams of this device's own logs that have been compared with the local logs. */
   readonly #compared = new Set<string>();
   /** The set has the streams whose records could not be verified, because a chain lacks entries. */
   readonly #unverified = new Set<string>();
   /** The first request of the next `fetch`, which is sent ahead of time. */
-  #ahead: Promise<readonly SliceAnswer<LogSlice>[]> | undefined;
+  #prefetchedAnswers: Promise<readonly SliceAnswer<LogSlice>[]> | undefined;
 
   constructor(openPool: OpenPool, namespace: Namespace, index: StreamIndex) {
     this.#openPool = openPool;
@@ -72,9 +72,9 @@ export class RecordFetcher {
     wasCompared = (_: Stream) => false,
     readingEnds?: Promise<unknown>,
   ): Promise<void> {
-    this.#ahead = this.#readNext();
+    this.#prefetchedAnswers = this.#readNext();
     // The rejection is ignored here, because `fetch` awaits the same promise and reports it.
-    this.#ahead?.catch(() => {});
+    this.#prefetchedAnswers?.catch(() => {});
     await readingEnds;
     const ownIds = this.#openPool.logs.idsOf(this.#openPool.deviceId);
     let slices = this.#index
@@ -117,8 +117,8 @@ export class RecordFetcher {
       if (this.#unverified.has(id) || !this.#namespace.streams.has(id)) this.#asked.delete(id);
     }
     this.#unverified.clear();
-    const ahead = this.#ahead;
-    this.#ahead = undefined;
+    const ahead = this.#prefetchedAnswers;
+    this.#prefetchedAnswers = undefined;
     for (
       let reading = ahead ?? this.#readNext();
       reading !== undefined;
@@ -252,7 +252,7 @@ export class RecordFetcher {
     );
   }
 
-  #askedOf(streamId: string, logKey: string): Asked {
+  #askedOf(streamId: string, logKey: string): RequestedRanges {
     const [before, neededFrom] = [this.#asked.get(streamId), this.#neededFrom(logKey)];
     const asked =
       before?.neededFrom === neededFrom

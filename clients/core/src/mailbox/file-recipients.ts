@@ -26,14 +26,14 @@ export class FileRecipients {
    * A device's status in the mailbox lists only its newest STATUS_FILES_MAX files. For each device whose list is full,
    * this has the time of the oldest file in it.
    */
-  readonly #cutMs = new Map<string, number>();
+  readonly #oldestInStatusMs = new Map<string, number>();
 
   constructor(deps: Deps, offers: readonly OfferedFile[]) {
     this.#deps = deps;
     for (const [device, { has }] of deps.statuses.all) {
       if (has.size < STATUS_FILES_MAX) continue;
       const named = offers.find((it) => isRecent(deps.openPool, it) && has.has(it.tagHex));
-      if (named) this.#cutMs.set(device, named.entry.timeMs);
+      if (named) this.#oldestInStatusMs.set(device, named.entry.timeMs);
     }
   }
 
@@ -56,7 +56,8 @@ export class FileRecipients {
     this.#recipients.set(to, all);
     // A file that is too old to fit in a device's list of the files that it has is assumed to be on that device. If it
     // were missing, the device would list it as wanted.
-    const isCut = (device: string) => entry.timeMs <= (this.#cutMs.get(device) ?? -Infinity);
+    const isCut = (device: string) =>
+      entry.timeMs <= (this.#oldestInStatusMs.get(device) ?? -Infinity);
     const hasIt = (device: string) =>
       isInStatus(device) || isCut(device) || entry.transfer.holders?.includes(device);
     return all.filter((devices) => !devices.some(hasIt));

@@ -46,13 +46,13 @@ export class FreshChains {
   }
 }
 
-const reading = new WeakMap<Chains, Map<string, ReturnType<Chains['refreshUser']>>>();
+const refreshesInFlight = new WeakMap<Chains, Map<string, ReturnType<Chains['refreshUser']>>>();
 
 /** Concurrent callers share one refresh. Otherwise each of the user's pools would queue one of its own. */
 function readUser(chains: Chains, user: Ref) {
-  const [all, id] = [reading.get(chains) ?? new Map(), toHex(user[1])];
+  const [all, id] = [refreshesInFlight.get(chains) ?? new Map(), toHex(user[1])];
   const read: ReturnType<Chains['refreshUser']> =
     all.get(id) ?? chains.refreshUser(user).finally(() => all.delete(id));
-  reading.set(chains, all.set(id, read));
+  refreshesInFlight.set(chains, all.set(id, read));
   return read;
 }

@@ -46,7 +46,7 @@ export interface Key {
    */
   readonly untried: Map<
     string,
-    { readonly sig: Bytes; readonly grants: readonly (readonly [Holder, Bytes])[] }
+    { readonly sig: Bytes; readonly grants: readonly (readonly [UnwrappingKey, Bytes])[] }
   >;
   /**
    * [PER-12] Copies of this key that are encrypted with newer keys. Each element is the newer key's id followed by the
@@ -63,7 +63,7 @@ export type OpenKey = Key & { readonly secret: Bytes; readonly cipher: Cipher };
  * A private key with which this device can unwrap mailbox keys: its current or former device keys, or one of the
  * account's person keys. For a person key, `device` is the id of that key.
  */
-interface Holder {
+interface UnwrappingKey {
   readonly device: Bytes;
   readonly keys: string | KeyPair;
 }
@@ -116,7 +116,7 @@ export class KeyReader {
     for (const id of gone) this.wrappedKeys.delete(id);
     const retired = changed.length > 0 && (await loadRetiredKeys(openPool.deps.platform.store));
     const ofPerson = [...pairs.values()].map((keys) => ({ device: pointId(keys.pub), keys }));
-    const holders = new Map<string, Holder>(
+    const holders = new Map<string, UnwrappingKey>(
       [openPool.self, ...(retired ? [retired] : []), ...ofPerson].map((it) => [
         shortHex(it.device),
         it,
@@ -135,7 +135,7 @@ export class KeyReader {
     const listed = new Set([...this.wrappedKeys.values()].map(({ key }) => key));
     for (const [id, key] of this.byId) if (!isOpen(key) && !listed.has(id)) this.byId.delete(id);
     for (const key of this.byId.values()) await this.#verify(key);
-    for (const key of this.valid()) await this.#open(key);
+    for (const key of this.valid()) await this.#unwrap(key);
     return changed.length > 0;
   }
 
@@ -150,7 +150,7 @@ export class KeyReader {
   #addWrappedKeys(
     stream: Stream,
     data: Bytes,
-    holders: ReadonlyMap<string, Holder>,
+    holders: ReadonlyMap<string, UnwrappingKey>,
   ): readonly string[] {
     const item = decoded(data, wrappedKeysSchema);
     const statement = decoded(item?.statement, statementSchema);
@@ -201,7 +201,7 @@ export class KeyReader {
     }
   }
 
-  async #open(key: Key): Promise<void> {
+  async #unwrap(key: Key): Promise<void> {
     const { platform } = this.#deps.openPool.deps;
     const wrappedKeys = [...key.untried.values()].flatMap((it) => it.grants);
     key.untried.clear();

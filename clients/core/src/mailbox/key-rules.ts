@@ -23,11 +23,11 @@ export const FOR_ALL = Number.POSITIVE_INFINITY;
  * [PER-8] A dummy first entry in a key's list of revocations, with an id that no member has. It marks a key that may be
  * wrapped for person keys as well as for devices. Keys from releases up to 0.3.0 lack it.
  */
-const FOR_PEOPLE = [new Uint8Array(32), 0, new Uint8Array(SHORT_ID_BYTES)] as const;
+const PERSON_KEY_MARKER = [new Uint8Array(32), 0, new Uint8Array(SHORT_ID_BYTES)] as const;
 
 /** [PER-8] Returns whether the key may be wrapped for a person key. */
 export function isForPeople({ endings: [first] }: KeyStatement): boolean {
-  return first !== undefined && equalBytes(first[0], FOR_PEOPLE[0]);
+  return first !== undefined && equalBytes(first[0], PERSON_KEY_MARKER[0]);
 }
 
 /** [CHAT-10] Returns the person who is invited to a private chat, if messages should be uploaded before they join. */
@@ -47,8 +47,8 @@ export class KeyRules {
   readonly #openPool: OpenPool;
   readonly #encodedRevocations: Bytes;
   /** Maps each late member (hex), from whom earlier messages are hidden, to the seq and time of the member's last join. */
-  readonly #late = new Map<string, { readonly seq: number; readonly ms: number }>();
-  readonly #excluding = new WeakMap<KeyStatement, boolean>();
+  readonly #lateJoins = new Map<string, { readonly seq: number; readonly ms: number }>();
+  readonly #excludesAllEndedCache = new WeakMap<KeyStatement, boolean>();
 
   constructor(openPool: OpenPool) {
     const { members, rules, authors, deps } = openPool;
@@ -58,7 +58,7 @@ export class KeyRules {
     // member's, even after the invite has ended.
     const holders = [...members.all().values(), ...(members.invitee ? [members.invitee] : [])];
     this.revocations = [
-      FOR_PEOPLE,
+      PERSON_KEY_MARKER,
       ...holders.flatMap((member) => this.#revocationOf(member)),
     ].slice(-POOL_MEMBERS_MAX);
     this.#encodedRevocations = encodeCbor(this.revocations);
@@ -76,9 +76,9 @@ export class KeyRules {
       // The invite is checked too, because the setting that hides the history may not have arrived yet.
       const wasTold = authors.wasInvitedWithoutHistory(seq) && !rules.wasOpenedSince(seq);
       const isLate = wasTold || rules.hidesHistoryFrom(seq) === true;
-      if (isLate) this.#late.set(user, { seq, ms: this.#states[seq]?.timeMs ?? 0 });
+      if (isLate) this.#lateJoins.set(user, { seq, ms: this.#states[seq]?.timeMs ?? 0 });
       else if (opened && !opened.people.includes(user))
-        this.#late.set(user, { seq: opened.seq, ms: opened.timeMs });
+        this.#lateJoins.set(user, { seq: opened.seq, ms: opened.timeMs });
     }
   }
 
@@ -94,12 +94,12 @@ export class KeyRules {
   }
 
   get hasLateMembers(): boolean {
-    return this.#late.size > 0;
+    return this.#lateJoins.size > 0;
   }
 
   /** Returns the time at which the last late member joined, or 0 if there is no late member. */
   get lastLateJoinMs(): number {
-    return Math.max(0, ...[...this.#late.values()].map(({ ms }) => ms));
+    return Math.max(0, ...[...this.#lateJoins.values()].map(({ ms }) => ms));
   }
 
   /** Returns the `before` for a record's key, chosen so that no member from whom the record is hidden gets that key. */
@@ -107,24 +107,26 @@ export class KeyRules {
     const { authors, keeping } = this.#openPool;
     if (authors.openedChat && keeping.isPrivate(written)) return authors.openedChat.seq;
     const { poolSeq, ms } = written;
-    const later = [...this.#late.values()].filter((join) => poolSeq < join.seq && ms < join.ms);
+    const later = [...this.#lateJoins.values()].filter(
+      (join) => poolSeq < join.seq && ms < join.ms,
+    );
     return Math.min(FOR_ALL, ...later.map(({ seq }) => seq));
   }
 
   /** Returns whether a member (hex) may get keys with the given `before`. */
   admits(user: string, before: number): boolean {
-    return (this.#late.get(user)?.seq ?? -1) < before;
+    return (this.#lateJoins.get(user)?.seq ?? -1) < before;
   }
 
   /** Returns whether the members who may get `key` are exactly those who may get a key with the given `before`. */
   hasSameAudience(key: KeyStatement, before: number): boolean {
-    return [...this.#late.values()].every(({ seq }) => seq < key.before === seq < before);
+    return [...this.#lateJoins.values()].every(({ seq }) => seq < key.before === seq < before);
   }
 
   /** [BOX-7] Returns whether no revoked device or former member has the key, as far as this device knows. */
   excludesAllEnded(key: KeyStatement): boolean {
-    const excludesAllEnded = this.#excluding.get(key) ?? this.#excludesAllEnded(key);
-    this.#excluding.set(key, excludesAllEnded);
+    const excludesAllEnded = this.#excludesAllEndedCache.get(key) ?? this.#excludesAllEnded(key);
+    this.#excludesAllEndedCache.set(key, excludesAllEnded);
     return excludesAllEnded;
   }
 

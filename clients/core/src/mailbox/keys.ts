@@ -19,7 +19,7 @@ import {
 } from './key-reader.ts';
 import { KeyRules } from './key-rules.ts';
 import { KeyWrapper } from './key-wrapper.ts';
-import { KEY_ENCRYPTS_MS } from './limits.ts';
+import { KEY_ROTATION_MS } from './limits.ts';
 import type { Namespace } from './namespace.ts';
 import { NotNow } from './task.ts';
 
@@ -101,7 +101,7 @@ export class Keys extends KeyReader {
    * device would need a wrapped copy of every key that the pool has ever had. Resolves with true if a newer key unwraps
    * `key`.
    */
-  async #link(key: OpenKey): Promise<boolean> {
+  async #wrapUnderNewerKey(key: OpenKey): Promise<boolean> {
     const [{ rules }, { statement }, lacks] = [this, key, this.wrapper.lacks(key)];
     const covers = ({ newer }: { newer: Key }) =>
       !lacks({ device: newer.id }) && rules.hasSameAudience(newer.statement, statement.before);
@@ -130,7 +130,7 @@ export class Keys extends KeyReader {
   async wrapAll(): Promise<void> {
     for (const key of this.#inUse().filter(isOpen)) {
       await this.#queue.run(async () => {
-        if (this.#deps.namespace.isBackup && (await this.#link(key))) return;
+        if (this.#deps.namespace.isBackup && (await this.#wrapUnderNewerKey(key))) return;
         await this.wrapper.wrapForUpkeep(key);
       });
     }
@@ -181,7 +181,7 @@ export class Keys extends KeyReader {
     const { isBackup } = this.#deps.namespace;
     const nowMs = this.#deps.openPool.deps.session.nowMs();
     const fits = ({ statement }: Key) =>
-      (isBackup || nowMs < statement.ms + KEY_ENCRYPTS_MS) &&
+      (isBackup || nowMs < statement.ms + KEY_ROTATION_MS) &&
       this.rules.excludesAllEnded(statement) &&
       this.rules.hasSameAudience(statement, before);
     const keys = this.valid().filter(isOpen);

@@ -3,7 +3,7 @@
 const DAY_MS = 24 * 3600 * 1000;
 
 /** Mailbox keys are rotated at this age, so that a device whose sign-in has expired cannot go on reading new mail. */
-export const KEY_ENCRYPTS_MS = 30 * DAY_MS;
+export const KEY_ROTATION_MS = 30 * DAY_MS;
 /**
  * Only the newest this many keys from each account are used. A new key is needed after each removal, and whenever a
  * member joins from whom the history is hidden.
@@ -91,7 +91,7 @@ export const POINTERS_AT_ONCE = 64;
  * Each file in the backup needs a pointer in the mailbox, and finding the missing pointers scans all files. While a
  * large batch of files is uploaded to the backup, that scan runs only about this many times.
  */
-export const MAIL_PASSES_MAX = 16;
+export const POINTER_SCANS_MAX = 16;
 export const QUICK_REQUEST_MS = 2_000;
 /** File changes are handled after this delay, because a file changes many times a second during a transfer. */
 export const FILES_DELAY_MS = 100;

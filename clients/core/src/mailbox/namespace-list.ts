@@ -17,7 +17,7 @@ export class NamespaceList {
   /** Lists the pools in which the node has found a membership, in the ticket's order. */
   readonly ids: readonly string[];
   isRemembered = false;
-  readonly #first: readonly (readonly [Bytes, Bytes])[];
+  readonly #initialCursors: readonly (readonly [Bytes, Bytes])[];
 
   constructor(
     namespaces: Namespaces,
@@ -29,20 +29,20 @@ export class NamespaceList {
     this.sinceMs = sinceMs;
     this.asked = new Set(namespaces.keys());
     this.ids = wrapped.map(({ ref }) => toHex(ref[1]));
-    this.#first = wrapped.map(({ ref, cursor = NO_CURSOR }) => [ref[1], cursor]);
+    this.#initialCursors = wrapped.map(({ ref, cursor = NO_CURSOR }) => [ref[1], cursor]);
   }
 
   /** Returns the fields of a `wait` request for the given namespaces. */
   request(namespaces: Namespaces) {
     const moved: [number, Bytes][] = [];
     const skipped: number[] = [];
-    for (const [at, [pool, first]] of this.#first.entries()) {
+    for (const [at, [pool, first]] of this.#initialCursors.entries()) {
       const namespace = namespaces.get(toHex(pool));
       const cursor = namespace?.cursor ?? NO_CURSOR;
       if (namespace === undefined) skipped.push(at);
       else if (!equalBytes(cursor, first)) moved.push([at, cursor]);
     }
-    const list = { moved, skipped, ...(!this.isRemembered && { boxes: this.#first }) };
+    const list = { moved, skipped, ...(!this.isRemembered && { boxes: this.#initialCursors }) };
     return { boxes: [{ ticket: this.ticket }], list };
   }
 }

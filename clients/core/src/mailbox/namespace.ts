@@ -60,7 +60,7 @@ export type NewItem = Item & Partial<Pick<MailboxItem, 'lifeMs'>> & Omit<BackupI
 type Listing = MailboxAnswer<'look'> | BackupAnswer<'look'>;
 
 /** Collects the pages of one listing that have arrived so far. */
-interface Pages {
+interface ListingInProgress {
   /** The next page begins at this cursor. */
   cursor: Bytes | undefined;
   isWhole: boolean;
@@ -108,10 +108,10 @@ export class Namespace {
    * The pages of the listing in progress. They survive a failed request, so that a long listing resumes instead of
    * starting over on a bad connection or under the rate limit.
    */
-  #pages: Pages | undefined;
+  #pages: ListingInProgress | undefined;
 
   /** The answers that `readAhead` has prefetched. A changed stream is a new object, which invalidates its answer. */
-  #ahead: WeakMap<Stream, SliceAnswer<Slice>> | undefined;
+  #prefetched: WeakMap<Stream, SliceAnswer<Slice>> | undefined;
 
   /** With `backupKinds`, the instance represents the pool's backup and lists only streams of those kinds. */
   constructor(
@@ -205,12 +205,16 @@ export class Namespace {
    * [BKP-14] After a restart or failover, the server verifies only that it still has what was listed up to the cursor.
    * What this device uploaded after that may be lost, unless the answer lists its stream as changed.
    */
-  #mayHaveLostPuts({ isWhole, isReloaded, streams }: Pages): boolean {
+  #mayHaveLostPuts({ isWhole, isReloaded, streams }: ListingInProgress): boolean {
     const isLost = ({ id, version }: Stream) => version === UNLISTED && !streams.has(id);
     return isReloaded && !isWhole && [...this.streams.values()].some(isLost);
   }
 
-  #applyListing({ isWhole, streams }: Pages, last: Listing, meanwhile: readonly NewItem[]): void {
+  #applyListing(
+    { isWhole, streams }: ListingInProgress,
+    last: Listing,
+    meanwhile: readonly NewItem[],
+  ): void {
     this.#pages = undefined;
     // No honest mailbox lists more than `streamsMax` streams.
     const streamsMax = this.isBackup ? BACKUP_STREAMS_MAX : MAILBOX_STREAMS_MAX;
@@ -251,8 +255,8 @@ export class Namespace {
     further: readonly Slice[] = [],
   ) {
     const whole = new Map<Stream, readonly Item[]>();
-    if (this.#ahead !== undefined) return whole;
-    this.#ahead = new WeakMap();
+    if (this.#prefetched !== undefined) return whole;
+    this.#prefetched = new WeakMap();
     const ends = this.ofKind('records')
       .filter((stream) => equalBytes(stream.account, this.#account) && endOf(stream) > 0)
       .filter((stream) => !stored.has(stream))
@@ -265,7 +269,7 @@ export class Namespace {
     const slices = [...small.filter(({ stream }) => !stored.itemsOf(stream)), ...ends, ...further];
     const keep = (answer: SliceAnswer<Slice>) => {
       const { slice, items, isComplete } = answer;
-      if (isComplete) this.#ahead?.set(slice.stream, answer);
+      if (isComplete) this.#prefetched?.set(slice.stream, answer);
       if (isComplete && slice.stream.kind !== 'records') whole.set(slice.stream, items);
     };
     for (const answer of known) keep(answer);
@@ -290,12 +294,12 @@ export class Namespace {
   }
 
   /** Returns the prefetched answers for the leading slices in `slices`. Each answer is returned only once. */
-  #takeAhead<P extends Slice>(slices: readonly P[]): readonly SliceAnswer<P>[] {
+  #takePrefetched<P extends Slice>(slices: readonly P[]): readonly SliceAnswer<P>[] {
     const taken: SliceAnswer<P>[] = [];
     for (const slice of slices) {
-      const answer = this.#ahead?.get(slice.stream);
+      const answer = this.#prefetched?.get(slice.stream);
       if (answer === undefined || `${answer.slice.range}` !== `${slice.range}`) break;
-      this.#ahead?.delete(slice.stream);
+      this.#prefetched?.delete(slice.stream);
       taken.push({ ...answer, slice });
     }
     return taken;
@@ -303,7 +307,7 @@ export class Namespace {
 
   /** Makes at most one request. The result covers at least some of the first slice. */
   async read<P extends Slice>(all: readonly P[]): Promise<readonly SliceAnswer<P>[]> {
-    const ahead = this.#scope.isClosed ? [] : this.#takeAhead(all);
+    const ahead = this.#scope.isClosed ? [] : this.#takePrefetched(all);
     if (ahead.length > 0) return ahead;
     const slices = all.slice(0, MAILBOX_SLICES_MAX);
     const { items, more } = await this.#ask('read', {
@@ -390,7 +394,7 @@ export class Namespace {
 }
 
 /** Returns the streams that the page reports as deleted. */
-function addPage(pages: Pages, answer: Listing): readonly Stream[] {
+function addPage(pages: ListingInProgress, answer: Listing): readonly Stream[] {
   if (answer.whole === 1) pages.streams.clear();
   pages.isWhole ||= answer.whole === 1;
   pages.isReloaded ||= 'reloaded' in answer;

@@ -115,17 +115,17 @@ export class Needs {
     }
     if (!isOwn) return needs;
     if (!this.#statuses.isSmallPool)
-      return [...needs, { user: userId, from: await this.#recent(logKey) }];
+      return [...needs, { user: userId, from: await this.#firstRecentSeq(logKey) }];
     for (const [device, user] of this.devices()) {
       if (this.#statuses.all.has(device) && this.#openPool.device(device)) continue;
       const ids = this.#openPool.logs.idsOf(device);
       const stored = Math.max(...ids.map((id) => entries.holders.lengthOn(id, logKey)));
-      needs.push({ user, from: Math.max(stored, await this.#recent(logKey)) });
+      needs.push({ user, from: Math.max(stored, await this.#firstRecentSeq(logKey)) });
     }
     return needs;
   }
 
-  async #recent(logKey: string): Promise<number> {
+  async #firstRecentSeq(logKey: string): Promise<number> {
     const { logs, deps } = this.#openPool;
     const sinceMs = deps.session.nowMs() - MAILBOX_ITEM_LIFE_MAX_MS;
     const known = this.#firstRecent.get(logKey);

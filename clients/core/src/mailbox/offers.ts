@@ -7,7 +7,7 @@ import type { Clock } from '../base/ports.ts';
 import type { SharedFile } from '../blocks/files/shared-file.ts';
 import type { UnshownEntry } from '../pool/entries/pool-files.ts';
 import type { OpenPool } from '../pool/open-pool.ts';
-import { recordPlace } from '../records/logs/entry-id.ts';
+import { positionOfEntry } from '../records/logs/entry-id.ts';
 import type { FileEntry } from '../view/entries.ts';
 import type { Cipher, Place } from './cipher.ts';
 import type { OpenKey } from './key-reader.ts';
@@ -48,7 +48,7 @@ export class Offers {
     const offers: OfferedFile[] = [];
     for (const entry of all) {
       const file = deps.swarm.file(files.ofEntry(entry.id)?.id ?? '');
-      const whisperKey = entry.whisperTo && privateMessages?.keyOf(recordPlace(entry.id));
+      const whisperKey = entry.whisperTo && privateMessages?.keyOf(positionOfEntry(entry.id));
       if (file === undefined || (entry.whisperTo && whisperKey === undefined)) continue;
       offers.push(new Offer(entry, file, whisperKey, this.#tags));
     }

@@ -31,7 +31,7 @@ export class OwnItems {
   readonly #openPool: OpenPool;
   readonly #rowKey: string;
   /** Keeps the ranges that were uploaded at any time, including ranges that the mailbox no longer lists. */
-  #before: PoolMailbox['uploaded'] = {};
+  #everUploaded: PoolMailbox['uploaded'] = {};
   #isCurrent = false;
 
   constructor(openPool: OpenPool) {
@@ -51,7 +51,7 @@ export class OwnItems {
     this.logs = Object.fromEntries(row.logs);
     this.files = Object.fromEntries(row.files.map((id) => [id, { state: 'left' } as const]));
     for (const id of row.evicted) this.evicted.add(id);
-    this.#before = this.logs;
+    this.#everUploaded = this.logs;
     this.#openPool.changed();
   }
 
@@ -59,22 +59,22 @@ export class OwnItems {
   updateLogs(index: StreamIndex): void {
     const logs = ownRanges(this.#openPool, index);
     for (const [logKey, ranges] of logs) {
-      this.#before = {
-        ...this.#before,
-        [logKey]: mergeRanges([...(this.#before[logKey] ?? []), ...ranges]),
+      this.#everUploaded = {
+        ...this.#everUploaded,
+        [logKey]: mergeRanges([...(this.#everUploaded[logKey] ?? []), ...ranges]),
       };
     }
-    this.#use(Object.fromEntries(logs), this.files);
+    this.#updateAndStore(Object.fromEntries(logs), this.files);
   }
 
   updateFiles(files: PoolMailbox['files']): void {
-    this.#use(this.logs, files);
+    this.#updateAndStore(this.logs, files);
   }
 
   /** Returns whether the record was uploaded before, and is too young for its item to have expired. */
   shouldBeThere({ logKey, header: { seq, ms }, wire }: StoredRecord): boolean {
     const wasUploaded =
-      this.#before[logKey]?.some(([from, to]) => from <= seq && seq < to) === true;
+      this.#everUploaded[logKey]?.some(([from, to]) => from <= seq && seq < to) === true;
     const ageMs = this.#openPool.deps.session.nowMs() - ms;
     const lifeMs = lifeOf(this.#openPool, this.#openPool.deps.session.nowMs());
     return wasUploaded && wire.body !== undefined && ageMs < ITEM_LIFE_SHARE_MIN * lifeMs;
@@ -82,10 +82,10 @@ export class OwnItems {
 
   /** Call this when items are dropped on purpose or the mailbox is turned off, so that the items do not count as lost. */
   forgetEarlier(): void {
-    this.#before = {};
+    this.#everUploaded = {};
   }
 
-  #use(logs: PoolMailbox['uploaded'], files: PoolMailbox['files']): void {
+  #updateAndStore(logs: PoolMailbox['uploaded'], files: PoolMailbox['files']): void {
     const [logsBefore, filesBefore] = [this.logs, this.files];
     this.#isCurrent = true;
     this.logs = reuseIfEqual(logsBefore, logs);

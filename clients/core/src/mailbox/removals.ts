@@ -30,7 +30,7 @@ export class Removals {
   readonly #index: StreamIndex;
   readonly #fetcher: RecordFetcher;
   /** A fingerprint of the logs and streams at the last `review`, which is skipped while they stay the same. */
-  #reviewed = '';
+  #lastReviewKey = '';
   /**
    * Maps a log key to the seq up to which the mailbox's copy of the log was searched for changes of the pool's
    * settings, so that no record is searched twice.
@@ -54,7 +54,10 @@ export class Removals {
    * there. It covers everybody's streams, because this device may lack the key that reveals whose log a stream has.
    */
   saveListing(user: string): void {
-    const streams = this.#namespace.ofKind('records').slice(0, MAILBOX_STREAMS_MAX).map(stateOf);
+    const streams = this.#namespace
+      .ofKind('records')
+      .slice(0, MAILBOX_STREAMS_MAX)
+      .map(streamFingerprint);
     if (streams.length === 0) return;
     this.#openPool.deps.writer.putUnawaited(this.#rowKey(user), encodeCbor({ v: 1, streams }));
   }
@@ -88,16 +91,19 @@ export class Removals {
     const all = (logKey: string) => this.#index.ofLog(logKey);
     const logKeys = this.#index.logKeys().filter((key) => lengthIn(all(key)) > endOfLog(key));
     const state = logKeys
-      .flatMap((key) => [endOfLog(key), ...all(key).map(({ stream }) => toHex(stateOf(stream)))])
+      .flatMap((key) => [
+        endOfLog(key),
+        ...all(key).map(({ stream }) => toHex(streamFingerprint(stream))),
+      ])
       .join();
-    if (state === this.#reviewed) return;
+    if (state === this.#lastReviewKey) return;
     const listed = new Map<string, readonly Source[]>();
     for (const logKey of logKeys) listed.set(logKey, await this.#listedBefore(logKey));
     await this.#keepListed(listed);
     const read = (logKey: string, from: number) => this.#read(logKey, all(logKey), from);
     const claims = logKeys.map((key): LogLength => [key, lengthIn(all(key))]);
     await review.readFrom({ user: undefined, read }, claims);
-    this.#reviewed = state;
+    this.#lastReviewKey = state;
   }
 
   /**
@@ -141,7 +147,9 @@ export class Removals {
     const { deps, authors } = this.#openPool;
     const row = await deps.platform.store.get(this.#rowKey(authors.userOf(deviceOf(logKey)) ?? ''));
     const listed = new Set(decoded(row, rowSchema)?.streams.map(toHex));
-    return this.#index.ofLog(logKey).filter(({ stream }) => listed.has(toHex(stateOf(stream))));
+    return this.#index
+      .ofLog(logKey)
+      .filter(({ stream }) => listed.has(toHex(streamFingerprint(stream))));
   }
 
   /**
@@ -176,6 +184,6 @@ function lengthIn(sources: readonly Source[]): number {
 }
 
 /** The result changes whenever an item of the stream is added or replaced. */
-function stateOf({ id, version, ranges }: Stream) {
+function streamFingerprint({ id, version, ranges }: Stream) {
   return tagOf(`${id}/${version}/${ranges.join()}`);
 }

@@ -121,11 +121,11 @@ export class MailboxService {
   /** The map's keys are pool ids in hex. A pool in which the node finds no membership has an empty ticket. */
   #tickets = new Map<string, { readonly sinceMs: number; readonly bytes: Promise<Bytes> }>();
   #infoMs = Number.NEGATIVE_INFINITY;
-  #waiting: HttpExchange | undefined;
+  #longPoll: HttpExchange | undefined;
   /** Maps each pool (hex) in the current long poll to its cursor. Undefined means that the poll must be restarted. */
   #waitedFor: Map<string, Bytes> | undefined;
   #list: NamespaceList | undefined;
-  #unanswered = 0;
+  #unansweredInARow = 0;
   #hasReadPools = false;
 
   constructor(engine: Deps, scope: Scope) {
@@ -185,29 +185,29 @@ export class MailboxService {
     this.#hasReadPools = false;
     this.#infoMs = Number.NEGATIVE_INFINITY;
     this.#dropTickets();
-    this.#unanswered = 0;
+    this.#unansweredInARow = 0;
     this.watchAgain();
   }
 
   /** Enables fetching, which waits for the pools' chains, because they show who was removed while offline. */
   onPoolsRead(): void {
     this.#hasReadPools = true;
-    this.#tellChange();
+    this.#notifyServiceChanged();
   }
 
   onMembersRead(): void {
     this.hasReadChains = true;
-    this.#tellChange();
+    this.#notifyServiceChanged();
   }
 
-  #tellChange(): void {
+  #notifyServiceChanged(): void {
     for (const it of this.scheduler.scheduled) it.onServiceChanged();
   }
 
   /** Call this when a pool needs a listing. */
   watchAgain(): void {
     this.#waitedFor = undefined;
-    this.#cancel(this.#waiting);
+    this.#cancel(this.#longPoll);
     void this.#watching.run();
   }
 
@@ -290,7 +290,7 @@ export class MailboxService {
     if (typeof this.offer !== 'object') return this.#watching.runAfter(INFO_RENEWAL_MS);
     const startMs = platform.clock.nowMs();
     this.#waitedFor = new Map();
-    const all = this.#members();
+    const all = this.#memberPools();
     const hasList = all.size > FEW_POOLS_MAX;
     // The pool "My devices" is about to list its backup, so its ticket is fetched in the same request.
     const isOwn = ({ ref }: Watched) =>
@@ -312,7 +312,7 @@ export class MailboxService {
   #askForTicketsEarly(): void {
     const { openPools } = this.engine;
     if (this.#infoMs > -Infinity || !this.mayExist) return;
-    const all = [...this.#members()];
+    const all = [...this.#memberPools()];
     const due = all.filter(([id]) => all.length <= FEW_POOLS_MAX || openPools.has(id));
     // A failure is ignored: servers without a mailbox refuse, and any code that needs a ticket asks again.
     this.#ticketsFor(due.map(([, { ref }]) => ref)).catch(() => {});
@@ -322,7 +322,7 @@ export class MailboxService {
    * Returns the pools of which this person is a member, keyed by pool id (hex). If a pool was added twice, the later
    * object is used.
    */
-  #members(): Map<string, Watched> {
+  #memberPools(): Map<string, Watched> {
     const members = [...this.#pools].filter(({ isMember }) => isMember);
     const byId = new Map(members.map((pool) => [toHex(pool.ref[1]), pool]));
     return new Map([...byId].slice(0, WATCHED_POOLS_MAX));
@@ -335,9 +335,9 @@ export class MailboxService {
       const poolsIn = (all: Map<string, Watched>) => group.flatMap((id) => all.get(id) ?? []);
       // One request fetches the tickets for the whole group. The pools are looked up again afterwards, because a pool
       // may have been opened or closed meanwhile.
-      await this.#withTickets(poolsIn(this.#members()));
+      await this.#withTickets(poolsIn(this.#memberPools()));
       if (this.#scope.isClosed) break;
-      listings.push(...poolsIn(this.#members()).map((pool) => pool.list()));
+      listings.push(...poolsIn(this.#memberPools()).map((pool) => pool.list()));
       await Promise.allSettled(listings);
     }
     await Promise.all(listings);
@@ -399,7 +399,7 @@ export class MailboxService {
       return undefined;
     for (const { ref, cursor = NO_CURSOR } of pools) this.#waitedFor.set(toHex(ref[1]), cursor);
     // After a failure the server is asked to answer at once, so that this device learns quickly that it is back.
-    const waitMs = isBrief || this.isDown || this.#unanswered > 0 ? 0 : MAILBOX_WAIT_MAX_MS;
+    const waitMs = isBrief || this.isDown || this.#unansweredInARow > 0 ? 0 : MAILBOX_WAIT_MAX_MS;
     return this.#post('wait', { v: 1, ...request, waitMs }, first.ticket);
   }
 
@@ -456,7 +456,7 @@ export class MailboxService {
     const answer = await this.#exchange([MAILBOX_PATH, name], request as object, ticket, schema);
     if (answer === undefined) return undefined;
     if (answer.value === undefined) throw this.#failed(answer.status);
-    this.#unanswered = 0;
+    this.#unansweredInARow = 0;
     this.#setDown(false);
     return answer.value;
   }
@@ -475,7 +475,7 @@ export class MailboxService {
       authorization: `Ticket ${toBase64url(ticket)}`,
       timeoutMs: TIMEOUTS_MS[name] ?? Math.min(REQUEST_TIMEOUT_MS + uploadMs, TRANSFER_TIMEOUT_MS),
     });
-    if (name === 'wait') this.#waiting = exchange;
+    if (name === 'wait') this.#longPoll = exchange;
     this.#exchanges.add(exchange);
     const answer = await exchange.answer;
     if (!this.#exchanges.delete(exchange)) return undefined;
@@ -506,7 +506,7 @@ export class MailboxService {
       this.#infoMs = Number.NEGATIVE_INFINITY;
     // The mailbox does not count as down after one unanswered request, which is normal on a phone, or while no node is
     // connected either, which means that this device is offline.
-    const isCertain = status !== undefined || ++this.#unanswered > 1;
+    const isCertain = status !== undefined || ++this.#unansweredInARow > 1;
     if (reason === 'down' && isCertain && this.engine.session.online) this.#setDown(true);
     return new NotNow(reason);
   }
@@ -522,7 +522,7 @@ export class MailboxService {
     const areObjects = typeof offer === 'object' && typeof before === 'object';
     this.offer = areObjects ? reuseIfSameFields(before, offer) : offer;
     if (this.offer === before) return;
-    this.#tellChange();
+    this.#notifyServiceChanged();
     this.engine.changed();
   }
 }

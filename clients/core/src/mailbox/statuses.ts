@@ -77,13 +77,13 @@ export class Statuses {
   readonly #namespace: Namespace;
   readonly #keys: Keys;
   /** Maps a stream id to the version that was read, and to the id of the key that is still needed to decrypt it, if any. */
-  readonly #read = new Map<string, { readonly version: number; readonly key?: Bytes }>();
+  readonly #readVersions = new Map<string, { readonly version: number; readonly key?: Bytes }>();
   /** Maps a device id (hex) to the log lengths from its status that `count` has already reported to the pool. */
-  readonly #counted = new Map<string, Map<string, number>>();
+  readonly #reportedLengths = new Map<string, Map<string, number>>();
   /** Caches each log's tag (hex) by log key. */
   readonly #tags = new Map<string, string>();
   /** Caches the results of `oldLogsOf` by cutoff time, for the duration of one call of `read` or `count`. */
-  readonly #old = new Map<number, ReadonlyMap<string, OldLogs>>();
+  readonly #oldLogsCache = new Map<number, ReadonlyMap<string, OldLogs>>();
   /** Remembers this device's status in the mailbox. `content` is encoded without the time. */
   #own: { readonly content: Bytes; readonly ms: number } | undefined;
 
@@ -117,14 +117,15 @@ export class Statuses {
     const streams = this.#namespace.ofKind('status');
     const listed = new Set(streams.map(({ name }) => toHex(name)));
     for (const device of this.all.keys()) if (!listed.has(device)) this.all.delete(device);
-    for (const id of this.#read.keys()) if (!this.#namespace.streams.has(id)) this.#read.delete(id);
+    for (const id of this.#readVersions.keys())
+      if (!this.#namespace.streams.has(id)) this.#readVersions.delete(id);
     if (!listed.has(this.#openPool.deviceId)) this.#own = undefined;
     const changed = streams.filter(({ id, version }) => {
-      const read = this.#read.get(id);
+      const read = this.#readVersions.get(id);
       return read?.version !== version || (read.key !== undefined && this.#keys.of(read.key));
     });
     const updates: DeviceStatus[] = [];
-    this.#old.clear();
+    this.#oldLogsCache.clear();
     for await (const [stream, [item]] of this.#namespace.readAll(changed)) {
       const status = item && (await this.#add(stream, item, wasSeen(stream)));
       if (status !== undefined) updates.push(status);
@@ -140,7 +141,7 @@ export class Statuses {
     if (user && members.device(device) === undefined) await deps.refreshChains(ref, user);
     const { lacks = [], sealed: encrypted } = decoded(item.data, statusItemSchema) ?? {};
     const key = encrypted && this.#keys.of(encrypted[0]);
-    this.#read.set(stream.id, {
+    this.#readVersions.set(stream.id, {
       version: stream.version,
       ...(encrypted && !key && { key: encrypted[0] }),
     });
@@ -187,8 +188,8 @@ export class Statuses {
     for (const user of [...state.members, ...(state.former ?? [])].map((it) => toHex(it.user[1]))) {
       const said = logs.get(this.logTag(user));
       if (said === undefined) continue;
-      const all = this.#old.get(beforeMs) ?? oldLogsOf(this.#openPool, beforeMs, tagOf);
-      this.#old.set(beforeMs, all);
+      const all = this.#oldLogsCache.get(beforeMs) ?? oldLogsOf(this.#openPool, beforeMs, tagOf);
+      this.#oldLogsCache.set(beforeMs, all);
       const stored = all.get(user);
       if (said.length > (stored?.total ?? 0)) ahead.add(user);
       if (stored === undefined || !equalBytes(stored.digest, said.head)) continue;
@@ -207,13 +208,13 @@ export class Statuses {
   async count(): Promise<void> {
     const { logs, members, entries, peers, programs } = this.#openPool;
     const stored = [...logs.logs()];
-    this.#old.clear();
+    this.#oldLogsCache.clear();
     for (const status of this.all.values()) this.#fillInOldLogs(status);
     for (const [device, status] of this.all) {
       if (members.isRemoved(device) || members.device(device)?.revocation !== undefined) continue;
       entries.copies.heardOf(device, status.ms);
-      const counted = this.#counted.get(device) ?? new Map<string, number>();
-      this.#counted.set(device, counted);
+      const counted = this.#reportedLengths.get(device) ?? new Map<string, number>();
+      this.#reportedLengths.set(device, counted);
       const lengths: LogLength[] = [];
       for (const { key, length } of stored) {
         const said = status.logs.get(this.logTag(key));
@@ -299,7 +300,9 @@ export class Statuses {
       (members.device(deviceOf(logKey))?.entry.expiry ?? Infinity) < oldBeforeMs(status.ms);
     const readable = said?.readable ?? (isAhead ? Infinity : 0);
     const isOwn = this.#openPool.logs.idsOf(this.#openPool.deviceId).includes(deviceOf(logKey));
-    return isOwn ? Math.min(readable, this.#counted.get(device)?.get(logKey) ?? 0) : readable;
+    return isOwn
+      ? Math.min(readable, this.#reportedLengths.get(device)?.get(logKey) ?? 0)
+      : readable;
   }
 
   /**

@@ -41,7 +41,7 @@ export const listingSchema = map({
 });
 
 /** What is cached along with the listing: a backup's encrypted keys, or the items of small streams. */
-interface Contents {
+interface CachedExtras {
   readonly keys?: Bytes;
   itemsOf?(stream: Stream): readonly Item[] | undefined;
 }
@@ -102,7 +102,7 @@ export class StoredNamespace {
    * Takes a snapshot of the current listing. Call the returned function to store the snapshot once everything in it has
    * been read. The row can be megabytes large, so it is written at most once while the pool is open.
    */
-  trackListing(): (contents?: () => Promise<Contents>) => Promise<void> {
+  trackListing(): (contents?: () => Promise<CachedExtras>) => Promise<void> {
     const { cursor } = this.#namespace;
     if (this.#isSaved || !cursor || (this.#cursor && equalBytes(cursor, this.#cursor)))
       return async () => {};

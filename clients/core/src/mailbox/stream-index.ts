@@ -36,7 +36,10 @@ export class StreamIndex {
    * Maps the id of each key that this device lacks to the streams encrypted with it. `name` is the name of one of them,
    * by which the key is looked up.
    */
-  readonly #locked = new Map<string, { readonly name: Bytes; readonly ids: Set<string> }>();
+  readonly #streamsByMissingKey = new Map<
+    string,
+    { readonly name: Bytes; readonly ids: Set<string> }
+  >();
   /** Remembers the namespace's `streams` map from the last update, to detect that the map was replaced. */
   #streams: Namespace['streams'] | undefined;
   readonly #opening = new Set<Promise<unknown>>();
@@ -51,23 +54,26 @@ export class StreamIndex {
   async update(): Promise<void> {
     const { streams } = this.#namespace;
     const isReplaced = streams !== this.#streams;
-    if (isReplaced) this.#locked.clear();
+    if (isReplaced) this.#streamsByMissingKey.clear();
     for (const id of isReplaced ? [...this.#labelled.keys(), ...streams.keys()] : this.#changed) {
       const stream = streams.get(id);
       if (stream === undefined) this.#forget(id);
       else if (!this.#labelled.has(id) && ['records', 'file'].includes(stream.kind)) {
         const keyId = toHex(stream.name.subarray(0, SHORT_ID_BYTES));
-        const waiting = this.#locked.get(keyId) ?? { name: stream.name, ids: new Set<string>() };
-        this.#locked.set(keyId, waiting);
+        const waiting = this.#streamsByMissingKey.get(keyId) ?? {
+          name: stream.name,
+          ids: new Set<string>(),
+        };
+        this.#streamsByMissingKey.set(keyId, waiting);
         waiting.ids.add(id);
       }
     }
     this.#streams = streams;
     this.#changed.clear();
-    for (const [keyId, { name, ids }] of this.#locked) {
+    for (const [keyId, { name, ids }] of this.#streamsByMissingKey) {
       const key = this.#keys.of(name);
       if (key === undefined) continue;
-      this.#locked.delete(keyId);
+      this.#streamsByMissingKey.delete(keyId);
       const listed = [...ids].flatMap((id) => streams.get(id) ?? []);
       const opening = Promise.all(listed.map((stream) => this.#add(stream, key))).finally(() =>
         this.#opening.delete(opening),
@@ -111,7 +117,7 @@ export class StreamIndex {
 
   /** Returns whether some streams are encrypted with a key that this device lacks. */
   get hasLocked(): boolean {
-    return this.#locked.size > 0;
+    return this.#streamsByMissingKey.size > 0;
   }
 
   logKeys(): readonly string[] {

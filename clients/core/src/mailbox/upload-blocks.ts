@@ -4,7 +4,7 @@
 import { BLOCK_BYTES, fromHex } from '@rockpool/protocol';
 import type { Range } from '@rockpool/protocol/mailbox';
 import { logIdOf } from '../records/logs/device-log.ts';
-import { recordPlace } from '../records/logs/entry-id.ts';
+import { positionOfEntry } from '../records/logs/entry-id.ts';
 import type { NewItem } from './namespace.ts';
 import { cipherFor, encryptBlock, type OfferedFile, type Pace } from './offers.ts';
 import { NotNow } from './task.ts';
@@ -57,7 +57,7 @@ async function encryptRange({ openPool, keys, counts }: Deps, offer: OfferedFile
   if (!isPointer)
     await openPool.deps.platform.transferLimits?.acquire('up', (to - from) * BLOCK_BYTES);
   const key = await keys.forEncryption(before);
-  const [logKey, seq] = recordPlace(entry.id);
+  const [logKey, seq] = positionOfEntry(entry.id);
   const name = await key.cipher.nameOf(['file', ...logIdOf(logKey), seq]);
   const [cipher, lifeMs] = [cipherFor(offer, key), Math.max(1, lifeOf(openPool, entry.timeMs))];
   const writtenMs = await writtenMsOf(openPool, record ? [record] : []);

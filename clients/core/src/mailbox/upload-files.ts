@@ -9,7 +9,7 @@ import { HelperTurns } from './helper-turns.ts';
 import {
   BACKUP_WAIT_MS,
   ERROR_SHOWN_MS,
-  MAIL_PASSES_MAX,
+  POINTER_SCANS_MAX,
   POINTERS_AT_ONCE,
   PUT_BLOCKS_MAX,
 } from './limits.ts';
@@ -88,7 +88,8 @@ export class FileUploader {
     const plans = this.#plan(offers);
     ownItems.updateFiles(Object.fromEntries(plans.flatMap((plan) => this.#stateOf(plan))));
     const open = plans.filter(
-      (it) => it.demand !== 'none' && this.#fits(it.offer) && this.#missing(it).length > 0,
+      (it) =>
+        it.demand !== 'none' && this.#isWithinSizeLimit(it.offer) && this.#missing(it).length > 0,
     );
     const undecided = open.filter(({ demand }) => demand === 'online');
     this.hasUndecided = undecided.some(({ offer }) => offer.entry.deviceId === openPool.deviceId);
@@ -121,7 +122,7 @@ export class FileUploader {
     });
     // While many files are going to the backup, this returns 'waiting' to batch their pointers. Calling again at once
     // would scan all offers to find only one more finished file.
-    const isBehindBackup = saving.length > MAIL_PASSES_MAX && next.length === forMail.length;
+    const isBehindBackup = saving.length > POINTER_SCANS_MAX && next.length === forMail.length;
     return isBehindBackup && mailed.length === 0 ? 'waiting' : 'uploaded';
   }
 
@@ -135,7 +136,8 @@ export class FileUploader {
       // A pointer is stored as one more block after the file's last. For a file at the size limit, the mailbox would
       // refuse that block.
       const hasPointer = offer.file.size + BLOCK_BYTES <= this.#deps.fileBytesMax();
-      const state = hasPointer && !this.#isAskedOfMail(offer) ? backup.stateOf(offer) : 'absent';
+      const state =
+        hasPointer && !this.#isWantedViaMailbox(offer) ? backup.stateOf(offer) : 'absent';
       if (state === 'absent' || covers(this.#listed(offer), [0, offer.file.blocks]))
         return 'blocks';
       if (state === 'due') return 'backup';
@@ -153,7 +155,7 @@ export class FileUploader {
   }
 
   /** [BOX-25] Returns whether a device that cannot read the backup has asked for the file through the mailbox. */
-  #isAskedOfMail({ tagHex }: OfferedFile): boolean {
+  #isWantedViaMailbox({ tagHex }: OfferedFile): boolean {
     const { openPool, statuses } = this.#deps;
     return [...statuses.all].some(
       ([device, { lacksBackup, wants }]) =>
@@ -206,7 +208,7 @@ export class FileUploader {
     const isOffered =
       isRecent(openPool, offer) &&
       (openPool.members.newestId(entry.deviceId) === openPool.deviceId ||
-        (helps && this.#isStranded(offer)));
+        (helps && this.#hasDanglingPointer(offer)));
     const lacking = [
       ...wanting.map(([device]) => [device]),
       ...(isOffered ? recipients.without(offer) : []),
@@ -222,7 +224,7 @@ export class FileUploader {
    * [BOX-24] Returns whether the mailbox says that the file is in the backup, although it is not. Other devices then
    * upload the file, because its author may stay offline for a long time.
    */
-  #isStranded(offer: OfferedFile): boolean {
+  #hasDanglingPointer(offer: OfferedFile): boolean {
     return (
       !offer.entry.whisperTo &&
       covers(this.#listed(offer), pointerOf(offer)) &&
@@ -230,7 +232,7 @@ export class FileUploader {
     );
   }
 
-  #fits({ file }: OfferedFile): boolean {
+  #isWithinSizeLimit({ file }: OfferedFile): boolean {
     return file.size <= this.#deps.fileBytesMax();
   }
 
@@ -274,7 +276,7 @@ export class FileUploader {
     )
       return [[entry.id, { state: 'left' }]];
     if (demand !== 'away') return [];
-    if (!this.#fits(offer)) return [[entry.id, { state: 'tooLarge' }]];
+    if (!this.#isWithinSizeLimit(offer)) return [[entry.id, { state: 'tooLarge' }]];
     const isStuck = this.#refusedMs.has(entry.id) || this.#staysEvicted(offer);
     // Even without a pointer, the recipients find the file in the backup when they next open the pool.
     if (route !== 'backup' && (isStuck || this.#missing(plan).length === 0))

@@ -94,16 +94,16 @@ export const IDLE_CONNECTION_MS = 10_000;
  * A peer whose connection was closed to make space cannot displace another connection for this long. Otherwise peers
  * would keep displacing each other.
  */
-export const GIVEN_WAY_MS = 120_000;
+export const EVICTION_COOLDOWN_MS = 120_000;
 /** A device tells its neighbours of changed connections after this delay, multiplied by its number of connections in the pool. */
 export const NEIGHBOURS_DELAY_MS = 20;
 /** This device forwards at most this many signals and circuit offers per minute for one neighbour. */
-export const PASSED_PER_MINUTE_MAX = 400;
+export const FORWARDED_PER_MINUTE_MAX = 400;
 /**
  * Limits the signals and circuit offers per minute that one neighbour may forward to this device. This is higher than
  * the neighbour's limit per sender, FORWARDED_PER_MINUTE_MAX, so that a single sender cannot use it all up.
  */
-export const BROUGHT_PER_MINUTE_MAX = 2_400;
+export const RECEIVED_FORWARDS_PER_MINUTE_MAX = 2_400;
 /** In a pool too large for a full mesh, a device checks this often for wanted files that no connected peer has. */
 export const LOCATE_CHECK_MS = 2_000;
 /** This is the longest pause between two `locate` queries for the sources of a file. */
@@ -167,9 +167,9 @@ export const STRIKE_PAUSE_MS = 3_000;
  * A device with too many strikes is first suspended for this long. The time doubles for each further suspension, until
  * the device has had no strike for SUSPENSIONS_KEPT_MS.
  */
-export const REST_FIRST_MS = 30_000;
-export const REST_MAX_MS = 16 * 60_000;
-export const RESTS_KEPT_MS = 60 * 60_000;
+export const SUSPENSION_FIRST_MS = 30_000;
+export const SUSPENSION_MAX_MS = 16 * 60_000;
+export const SUSPENSIONS_KEPT_MS = 60 * 60_000;
 export const SCORES_MAX = 4_096;
 
 /** A peer with this many unread bytes on the control channel is disconnected. */

@@ -7,14 +7,14 @@ import { toHex } from '@rockpool/protocol';
 import { EventEmitter } from 'eventemitter3';
 import type { Log } from '../base/log.ts';
 import { logOf } from '../base/log.ts';
-import { OwnScope } from '../base/scope.ts';
+import { ClosableScope } from '../base/scope.ts';
 import type { Account } from '../identity/account.ts';
 import { headOf, newestState } from '../identity/chains/stored-chain.ts';
 import type { PersonKeys } from '../identity/person/person-keys.ts';
 import type { SharedValues } from '../identity/values/shared-values.ts';
 import type { MeshDevice } from '../net/mesh/mesh-deps.ts';
 import { deviceOf, type StoredRecord } from '../records/logs/device-log.ts';
-import { entryId, recordPlace } from '../records/logs/entry-id.ts';
+import { entryId, positionOfEntry } from '../records/logs/entry-id.ts';
 import type { PoolLogs } from '../records/logs/pool-logs.ts';
 import type { RecordBatch } from '../records/logs/record-batch.ts';
 import type { NewestRule, RecordReader } from '../records/readers.ts';
@@ -62,7 +62,7 @@ type Deps = PoolInstanceDeps & { readonly openPools: ReadonlyMap<string, PoolIns
 
 export class PoolInstance implements OpenPool {
   readonly deps: Deps;
-  readonly scope: OwnScope;
+  readonly scope: ClosableScope;
   readonly ref: Ref;
   readonly id: string;
   readonly userId: string;
@@ -100,7 +100,7 @@ export class PoolInstance implements OpenPool {
   readonly #log: Log;
   readonly #stateReads: SerialQueue;
   #state: 'loading' | 'open' | 'closed' = 'loading';
-  #isStateDue = false;
+  #isStateReadQueued = false;
   #hasAllEntries = false;
 
   constructor(
@@ -110,7 +110,7 @@ export class PoolInstance implements OpenPool {
     { values: shared, personKeys }: { values: SharedValues; personKeys: PersonKeys },
     suspensions: Suspensions,
   ) {
-    const scope = new OwnScope(deps.platform);
+    const scope = new ClosableScope(deps.platform);
     const { platform } = scope;
     const { writer, chains, session, swarm, entriesShown } = deps;
     const chain = chains.pool(pool);
@@ -168,7 +168,7 @@ export class PoolInstance implements OpenPool {
       privateMessages: () => this.privateMessages,
       memberChanged: (user) => this.memberChanged(user),
       onPrivateMessage: (entry) => this.unread.add(entry),
-      onRequested: (id, root) => this.history.unsettle({ position: recordPlace(id), root }),
+      onRequested: (id, root) => this.history.unsettle({ position: positionOfEntry(id), root }),
       onAwaited: () => deps.mesh.updateConnections(pool),
       failed: this.onReadFailed,
     });
@@ -211,10 +211,10 @@ export class PoolInstance implements OpenPool {
   }
 
   #readStateAgain(): void {
-    if (this.#isStateDue) return;
-    this.#isStateDue = true;
+    if (this.#isStateReadQueued) return;
+    this.#isStateReadQueued = true;
     const read = async () => {
-      this.#isStateDue = false;
+      this.#isStateReadQueued = false;
       await this.logs.settled();
       if (this.#state !== 'closed') this.logs.reader.show(await this.logs.reader.readState());
     };
@@ -241,7 +241,8 @@ export class PoolInstance implements OpenPool {
   }
 
   #onExpired(beforeMs: number): void {
-    for (const id of this.entries.removeBefore(beforeMs)) this.unread.onRemoved(recordPlace(id));
+    for (const id of this.entries.removeBefore(beforeMs))
+      this.unread.onRemoved(positionOfEntry(id));
     // The retention period may have become longer, so message bodies that were refused as expired may be wanted again.
     this.peers.sync.onRulesChanged();
     this.history.onStartChanged();
@@ -435,7 +436,7 @@ export class PoolInstance implements OpenPool {
   }
 
   async record(entry: string): Promise<StoredRecord | undefined> {
-    const [logKey, seq] = recordPlace(entry);
+    const [logKey, seq] = positionOfEntry(entry);
     const loose = this.logs.looseAt([logKey, seq]);
     if (loose?.wire.body !== undefined) return loose;
     return (
@@ -444,7 +445,7 @@ export class PoolInstance implements OpenPool {
   }
 
   async message(id: string): Promise<{ entry?: Entry | undefined; record?: StoredRecord }> {
-    const record = Number.isInteger(recordPlace(id)[1]) ? await this.record(id) : undefined;
+    const record = Number.isInteger(positionOfEntry(id)[1]) ? await this.record(id) : undefined;
     if (record === undefined) return {};
     const entry =
       this.entry(id) ?? (await (await this.allEntries()).stored.withRelations(toHex(record.id)));

@@ -168,7 +168,7 @@ export class PoolPeers {
    * [CHAT-7] Returns true if the pool began as a private chat, the file dates from then, and the peer joined later.
    * Such a peer may know the file's id, because releases up to 0.3.0 passed the ids on.
    */
-  #isPrivateFrom({ user }: Peer, fileId: string): boolean {
+  #mustWithholdFile({ user }: Peer, fileId: string): boolean {
     const { keeping, entries, history } = this.#openPool;
     if (keeping.chatClosedTo(user) === undefined) return false;
     const offers = entries.files.offersOf(fileId);
@@ -185,7 +185,7 @@ export class PoolPeers {
     deliveries.addPeer(peer);
     sync.addPeer(peer);
     review.addPeer(peer);
-    withholdFrom(peer, (fileId) => this.#isPrivateFrom(peer, fileId));
+    withholdFrom(peer, (fileId) => this.#mustWithholdFile(peer, fileId));
     exchange.addPeer(peer);
     topics.addPeer(peer);
     const ofPlugins = [...this.#openPool.plugins.values()].flatMap(

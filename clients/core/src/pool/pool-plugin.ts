@@ -10,7 +10,7 @@ import type { PrivateMessages } from './entries/private-messages.ts';
 import type { Aggregator } from './relations/aggregate-entry.ts';
 import type { PluginSummary } from './sleep/summary.ts';
 
-export interface PoolPlugin extends Receiver, ViewSource, PendingWork, LeavingRules {
+export interface PoolPlugin extends Receiver, ViewSource, PendingWork, ErasureHooks {
   /** Called when the pool closes. The timers and queues of the pool's `scope` end by themselves. */
   stop?(): void;
 }
@@ -57,7 +57,7 @@ interface PendingWork {
 }
 
 /** Decides what is erased after the user has left the pool. */
-interface LeavingRules {
+interface ErasureHooks {
   /** Returns true if nothing of the pool may be erased yet. */
   outlastsLeaving?(): boolean;
   /** Returns the whispers that must be kept, because another pool still shows them. */

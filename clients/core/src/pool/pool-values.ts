@@ -25,13 +25,13 @@ const placeSchema = map({ v: oneOf(1), place: oneOf('pinned', 'archived') });
 const ignoredSchema = oneOf('muted', 'blocked');
 const bitSchema = oneOf(0, 1);
 /** A shared value holds this many ranges of read messages. Any others stay unread on the user's other devices. */
-const READ_RUNS_MAX = 300;
+const READ_RANGES_MAX = 300;
 /**
  * [OWN-13] Shared values are grouped in sections of limited size. A section gets at most this many read markers, to
  * leave room for those that the user's other devices add concurrently.
  */
 const READ_MARKERS_PER_SECTION = 0.9 * SHARED_SECTION_VALUES_MAX;
-const readRunsSchema = array(tuple(text(128), uint(), uint()), READ_RUNS_MAX);
+const readRunsSchema = array(tuple(text(128), uint(), uint()), READ_RANGES_MAX);
 
 type ReadRuns = readonly (readonly [logKey: string, from: number, to: number])[];
 
@@ -186,7 +186,7 @@ export class PoolValues {
   async setReadRuns(runs: ReadRuns): Promise<void> {
     const key = `${this.#pool}.${this.#device.slice(0, SHORT_ID_DIGITS)}`;
     if (runs.length === 0 && !this.shared.get('shown', key, readRunsSchema)) return;
-    await this.shared.set('shown', key, runs.length > 0 ? runs.slice(-READ_RUNS_MAX) : undefined);
+    await this.shared.set('shown', key, runs.length > 0 ? runs.slice(-READ_RANGES_MAX) : undefined);
   }
 }
 

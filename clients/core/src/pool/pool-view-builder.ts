@@ -42,8 +42,10 @@ export class PoolViewBuilder {
   #last: PoolView | undefined;
   #isCurrent = false;
   #cancelExpiry: (() => void) | undefined;
-  #own: { readonly all: readonly Entry[]; readonly shown: readonly Entry[] } | undefined;
-  #unheard: { readonly from: readonly unknown[]; readonly ids: readonly Id[] } | undefined;
+  #ownPoolEntries: { readonly all: readonly Entry[]; readonly shown: readonly Entry[] } | undefined;
+  #unsyncedDevicesCache:
+    | { readonly from: readonly unknown[]; readonly ids: readonly Id[] }
+    | undefined;
 
   constructor(openPool: PoolForView) {
     const { deps, ref: pool, members, entries } = openPool;
@@ -93,10 +95,10 @@ export class PoolViewBuilder {
   #newest(): readonly Entry[] {
     const all = this.#openPool.entries.newest();
     if (!this.#openPool.members.isOwn) return all;
-    if (this.#own?.all !== all) {
-      this.#own = { all, shown: all.filter((it) => !isMinorChange(it)) };
+    if (this.#ownPoolEntries?.all !== all) {
+      this.#ownPoolEntries = { all, shown: all.filter((it) => !isMinorChange(it)) };
     }
-    return this.#own.shown;
+    return this.#ownPoolEntries.shown;
   }
 
   #older(): Partial<PoolView> {
@@ -115,13 +117,16 @@ export class PoolViewBuilder {
   #conversation(people: readonly MemberView[]): Partial<PoolView> {
     const { rules, keeping, peers } = this.#openPool;
     const from = [people, peers.met];
-    if (!this.#unheard?.from.every((source, at) => source === from[at])) {
-      this.#unheard = { from, ids: reuseIfEqual(this.#unheard?.ids, unheard(people, peers.met)) };
+    if (!this.#unsyncedDevicesCache?.from.every((source, at) => source === from[at])) {
+      this.#unsyncedDevicesCache = {
+        from,
+        ids: reuseIfEqual(this.#unsyncedDevicesCache?.ids, unheard(people, peers.met)),
+      };
     }
     return {
       ...(rules.current !== DEFAULT_RULES && { rules: rules.current }),
       ...(keeping.daysHere > 0 && { keptDaysHere: keeping.daysHere }),
-      ...(this.#unheard.ids.length > 0 && { unheard: this.#unheard.ids }),
+      ...(this.#unsyncedDevicesCache.ids.length > 0 && { unheard: this.#unsyncedDevicesCache.ids }),
     };
   }
 

@@ -31,7 +31,7 @@ export async function storedStandingRecords(openPool: OpenPool): Promise<readonl
   const loose = logs.logsWithLoose().flatMap((logKey) => logs.looseOf(logKey));
   const all = [...(await logs.reader.readState()), ...loose]
     .filter((it) => isStanding(it) && it.wire.body && !logs.isUnconfirmed(positionOf(it)))
-    .sort((a, b) => citedBySetting(b) - citedBySetting(a) || compareKeys(keyOf(b), keyOf(a)));
+    .sort((a, b) => settingSortKey(b) - settingSortKey(a) || compareKeys(keyOf(b), keyOf(a)));
   const newest = [...Map.groupBy(all, (it) => subjectOf(openPool, it))].flatMap(
     ([subject, records]) => (subject === undefined ? [] : records.slice(0, 1)),
   );
@@ -52,7 +52,7 @@ export async function storedStandingRecords(openPool: OpenPool): Promise<readonl
 }
 
 /** Returns a sort key that orders settings by the chain entry that they cite, which takes priority over their time. */
-function citedBySetting({ header }: StoredRecord): number {
+function settingSortKey({ header }: StoredRecord): number {
   return header.kind === 'setting' ? header.poolSeq : -1;
 }
 

@@ -70,7 +70,7 @@ export async function prepareMessage(
   const refusal = recipient?.role === 'owner' ? undefined : refusalToWrite(openPool);
   if (refusal !== undefined) return refusal;
   const answered =
-    replyTo === undefined ? undefined : await findAnswered(openPool, replyTo, whisperTo);
+    replyTo === undefined ? undefined : await findReplyTarget(openPool, replyTo, whisperTo);
   if (answered?.ok === false) return answered;
   const to = answered?.value.id;
   const hasNoPush = isUnpushed || (openPool.isOwn && !notifiesMe);
@@ -81,7 +81,7 @@ export async function prepareMessage(
         { ...content, ...(to && { replyTo: to }) },
         rowsOf,
       );
-    const users = taggedUsers(openPool, 'text' in content ? content.text : '', mentions);
+    const users = mentionedUsers(openPool, 'text' in content ? content.text : '', mentions);
     const preview = 'file' in content ? content.preview : undefined;
     const allRelationsOf = (of: Bytes) => [
       ...(to ? [relation('reply', { v: 1, of, to })] : []),
@@ -138,7 +138,7 @@ export function failedPermanently(code: EngineErrorCode): Failure {
   return { ok: false, error: { ...failed(code).error, isFinal: true } };
 }
 
-async function findAnswered(
+async function findReplyTarget(
   openPool: PoolWithMessages,
   entryId: Id,
   whisperTo: Id | undefined,
@@ -151,7 +151,11 @@ async function findAnswered(
 }
 
 /** Returns the mentioned users, or undefined if neither the author's choice nor the text mentions anybody. */
-function taggedUsers(openPool: PoolWithMessages, text: string, chosen: readonly Id[] | undefined) {
+function mentionedUsers(
+  openPool: PoolWithMessages,
+  text: string,
+  chosen: readonly Id[] | undefined,
+) {
   const named = text.includes('@') ? mentionedIn(text, openPool.view().members) : [];
   if (named.length === 0 && !chosen?.length) return undefined;
   const isOther = (id: Id) => id !== openPool.userId && openPool.members.all().has(id);

@@ -58,7 +58,7 @@ export const MISSING_BODIES_MAX = 4_096;
 /** The pause between two requests for missing bodies. */
 export const BODIES_PAUSE_MS = 1_000;
 /** A device that was asked for a body and stays silent for this long counts as lacking the body. */
-export const BODIES_ANSWER_MS = 20_000;
+export const BODIES_ANSWER_TIMEOUT_MS = 20_000;
 
 /**
  * A removed device's log counts only up to a signed end. Later records are hidden, but stored for this long, because an

@@ -10,21 +10,21 @@ import { type Callable, Rpc, type RpcChannel } from './rpc.ts';
 const NO_ARRIVAL = { kind: 'none' } as const;
 
 /** The server needs only these members of an engine, and passes on whichever actions the engine has. */
-type Served = Pick<Rockpool, 'view' | 'subscribe' | 'transfers' | 'setActivePool'> &
+type ServedEngine = Pick<Rockpool, 'view' | 'subscribe' | 'transfers' | 'setActivePool'> &
   Partial<Rockpool>;
 
 export class EngineServer implements Backend {
-  readonly #rockpool: Served;
+  readonly #rockpool: ServedEngine;
   /** Maps each client to the view that it has received so far. */
   readonly #clients = new Map<Rpc, Shown | undefined>();
   /**
    * The pool that each visible page shows, the most recently opened last. The engine's own tab has no `Rpc`, so its
    * key is undefined.
    */
-  readonly #seen = new Map<Rpc | undefined, { poolId: Id; isScrolled: boolean }>();
+  readonly #visiblePools = new Map<Rpc | undefined, { poolId: Id; isScrolled: boolean }>();
   readonly #unsubscribe: () => void;
 
-  constructor(rockpool: Served, onChange: () => void) {
+  constructor(rockpool: ServedEngine, onChange: () => void) {
     this.#rockpool = rockpool;
     this.#unsubscribe = rockpool.subscribe(() => {
       onChange();
@@ -43,11 +43,11 @@ export class EngineServer implements Backend {
 
   call(name: Parameters<Backend['call']>[0], args: readonly unknown[], client?: Rpc): unknown {
     if (name !== 'setActivePool') return (this.#rockpool[name] as Callable)(...args);
-    return this.#setSeen(client, args[0] as Id | undefined, args[1] === true);
+    return this.#setVisiblePool(client, args[0] as Id | undefined, args[1] === true);
   }
 
   seenPools(): readonly Id[] {
-    return [...this.#seen.values()].map(({ poolId }) => poolId);
+    return [...this.#visiblePools.values()].map(({ poolId }) => poolId);
   }
 
   /**
@@ -65,7 +65,7 @@ export class EngineServer implements Backend {
     this.#sendChanges();
     return () => {
       rpc.close();
-      if (this.#clients.delete(rpc)) this.#setSeen(rpc, undefined);
+      if (this.#clients.delete(rpc)) this.#setVisiblePool(rpc, undefined);
     };
   }
 
@@ -76,11 +76,13 @@ export class EngineServer implements Backend {
   }
 
   /** `isScrolled` means that the page reports which entries it shows. Otherwise the whole pool counts as read. */
-  #setSeen(client: Rpc | undefined, poolId: Id | undefined, isScrolled = false): void {
-    this.#seen.delete(client);
-    if (poolId !== undefined) this.#seen.set(client, { poolId, isScrolled });
+  #setVisiblePool(client: Rpc | undefined, poolId: Id | undefined, isScrolled = false): void {
+    this.#visiblePools.delete(client);
+    if (poolId !== undefined) this.#visiblePools.set(client, { poolId, isScrolled });
     const seen = this.seenPools();
-    const scrolled = [...this.#seen.values()].filter((it) => it.isScrolled).map((it) => it.poolId);
+    const scrolled = [...this.#visiblePools.values()]
+      .filter((it) => it.isScrolled)
+      .map((it) => it.poolId);
     this.#rockpool.setActivePool(seen.at(-1), seen, scrolled);
   }
 

@@ -24,14 +24,14 @@ type Message =
   /** The sender has missed a message. */
   | { readonly isBroken: true };
 
-const PASSED = 'rockpool-passed-function';
+const CALLBACK_MARKER = 'rockpool-passed-function';
 const CLOSED = 'the other side does not answer any more';
 
 export class Rpc {
   readonly #channel: RpcChannel;
   readonly #functions: Map<string | number, Callable>;
   readonly #waiting = new Map<number, PromiseWithResolvers<unknown>>();
-  readonly #unused = new FinalizationRegistry<number>((release) => this.#post({ release }));
+  readonly #proxyFinalizer = new FinalizationRegistry<number>((release) => this.#post({ release }));
   #lastNumber = 0;
   #sent = 0;
   #received = 0;
@@ -101,14 +101,14 @@ export class Rpc {
   #pack(value: unknown): unknown {
     if (typeof value !== 'function') return mapParts(value, (part) => this.#pack(part));
     this.#functions.set(++this.#lastNumber, value as Callable);
-    return { [PASSED]: this.#lastNumber };
+    return { [CALLBACK_MARKER]: this.#lastNumber };
   }
 
   #unpack(value: unknown): unknown {
-    const passed = isPlainObject(value) ? value[PASSED] : undefined;
+    const passed = isPlainObject(value) ? value[CALLBACK_MARKER] : undefined;
     if (typeof passed !== 'number') return mapParts(value, (part) => this.#unpack(part));
     const call = (...args: unknown[]) => this.call(passed, ...args);
-    this.#unused.register(call, passed);
+    this.#proxyFinalizer.register(call, passed);
     return call;
   }
 }

@@ -21,7 +21,7 @@ export const TOKEN_FRAGMENT = '#window=';
 /** This path is followed by the `blobName` of a file that the window has opened. */
 export const WINDOW_FILES_PATH = '/files/';
 /** The code with which the agent closes the socket when it stops: "going away" of RFC 6455. */
-export const AGENT_STOPS = 1001;
+export const AGENT_STOPPED_CLOSE_CODE = 1001;
 
 /** The result of `welcome`, which a window calls first. */
 export interface Welcome {

@@ -14,8 +14,10 @@ const NAME_END = `(?![\\p{M}\\d]|(?![${UNSPACED}])\\p{L})`;
 /** Returns the ids of the people whose whole name follows an `@` in the text. `@all` mentions everybody. */
 export function mentionedIn(text: string, people: readonly Person[]): readonly Id[] {
   if (!text.includes('@')) return [];
-  const isForAll = hasTag(text, EVERYBODY);
-  return people.filter(({ name }) => isForAll || hasTag(text, name)).map(({ userId }) => userId);
+  const isForAll = hasMentionOf(text, EVERYBODY);
+  return people
+    .filter(({ name }) => isForAll || hasMentionOf(text, name))
+    .map(({ userId }) => userId);
 }
 
 /** Whether another member's message is meant for this person in particular. */
@@ -28,7 +30,7 @@ export function isMentioned(entry: TextEntry | FileEntry, { userId, name }: Pers
 }
 
 /** The match ignores case, and does not count within a longer name or an e-mail address. */
-function hasTag(text: string, name: string): boolean {
+function hasMentionOf(text: string, name: string): boolean {
   const literal = name.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&');
   return new RegExp(`(?<![\\p{Script=Latin}\\d])@${literal}${NAME_END}`, 'iu').test(text);
 }

@@ -4,7 +4,7 @@ import t from 'tap';
 import { startEngine } from '../../src/engine/actions.ts';
 import type { DevicePlugin } from '../../src/engine/feature.ts';
 import {
-  type Acted,
+  type AsyncActionResult,
   type Feature,
   onDevice,
   onUse,
@@ -67,7 +67,7 @@ t.test('a device without a feature takes part, and passes its records on', async
 });
 
 t.test('two features cannot have the same action', async (t) => {
-  const api = { name: 'twin', actions: { react: onDevice<() => Acted>() } };
+  const api = { name: 'twin', actions: { react: onDevice<() => AsyncActionResult>() } };
   const twin = onUse(api, () => Promise.reject(new Error('never loaded')));
   const place = new TestWorld().device();
   t.throws(() => openWith(place, [...FEATURES, twin]), /two features have the action react/);

@@ -4,7 +4,7 @@ import { setImmediate } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import t from 'tap';
-import { OwnScope } from '../../src/base/scope.ts';
+import { ClosableScope } from '../../src/base/scope.ts';
 import { Engine } from '../../src/engine/engine.ts';
 import type { Id } from '../../src/index.ts';
 import { rockpoolOf } from '../../src/rockpool.ts';
@@ -54,7 +54,7 @@ t.test(
   'a closed scope runs no timer, stops its parts once, and waits for its queues',
   async (t) => {
     const world = new TestWorld();
-    const scope = new OwnScope(world.device().platform());
+    const scope = new ClosableScope(world.device().platform());
     const events: string[] = [];
     scope.after(10, () => events.push('earlier timer'));
     scope.own({ stop: () => events.push('stopped') });

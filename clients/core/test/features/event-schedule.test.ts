@@ -4,7 +4,7 @@ import ICAL from 'ical.js';
 import t from 'tap';
 import type { EventPlan, Schedule } from '../../src/features/events/api.ts';
 import { calendarFile } from '../../src/features/events/calendar-file.ts';
-import { lineInText, lineInWords, textOfLine } from '../../src/features/events/event-line.ts';
+import { lineInWords, parseEventLine, textOfLine } from '../../src/features/events/event-line.ts';
 import {
   changesInCopy,
   cleanPlan,
@@ -213,5 +213,5 @@ t.test('[CON-17] a line is shown in the reader’s time, and no title passes for
     /^Thu,? 18 Mar > Fri,? 19 Mar, 20:30$/,
   );
   const title = 'a · 2030-01-01 10:00 (UTC) · b';
-  t.equal(lineInText(textOfLine({ ...line, title }))?.start, line.start);
+  t.equal(parseEventLine(textOfLine({ ...line, title }))?.start, line.start);
 });

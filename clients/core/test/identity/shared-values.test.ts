@@ -11,7 +11,7 @@ import {
 import fc from 'fast-check';
 import t from 'tap';
 import { Section } from '../../src/identity/values/section.ts';
-import { recordPlace } from '../../src/records/logs/entry-id.ts';
+import { positionOfEntry } from '../../src/records/logs/entry-id.ts';
 import {
   furtherDevice,
   reopen,
@@ -68,7 +68,7 @@ t.test('[OWN-13] what is read stays read after thousands of renewals in a pool',
   await a.until('it is unread', () => a.pool.unread === 1 && c.pool.unread === 1);
   a.rockpool.markShown(a.pool.id, 'all');
   await world.time.pass(10_000);
-  const [log] = recordPlace(c.pool.entries.at(-1)?.id ?? '');
+  const [log] = positionOfEntry(c.pool.entries.at(-1)?.id ?? '');
   t.equal(c.pool.unread, 0);
   t.ok(c.openPool.values.readLength(log) > 0, 'by a mark, because only 300 runs are shared');
   t.equal(logs.filter((it) => c.openPool.values.readLength(it) === 9).length, logs.length);

@@ -1,7 +1,7 @@
 // The move of two channels to two sockets, with every frame delivered at a random time.
 import fc from 'fast-check';
 import t from 'tap';
-import { Move } from '../../src/net/mesh/extra/move.ts';
+import { TlsMove } from '../../src/net/mesh/extra/move.ts';
 import { STREAM_KIND } from '../../src/net/mesh/extra/stream-frames.ts';
 import type { Stream } from '../../src/net/mesh/extra/tls-stream.ts';
 import { MovableChannel } from '../../src/net/mesh/movable-channel.ts';
@@ -22,7 +22,7 @@ class Side {
   stalls = 0;
   isClosed = false;
   isWebrtcClosed = false;
-  readonly move = new Move(
+  readonly move = new TlsMove(
     {
       channels: this.channels,
       first: { close: () => this.#closeWebrtc() },

@@ -2,7 +2,7 @@
 
 import { fromHex } from '@rockpool/protocol';
 import t from 'tap';
-import { PASSED_PER_MINUTE_MAX } from '../../src/net/limits.ts';
+import { FORWARDED_PER_MINUTE_MAX } from '../../src/net/limits.ts';
 import { encryptSignal, signalInfo } from '../../src/net/mesh/signal-proof.ts';
 import { join, say, threeInAPool } from '../../testing/conversation.ts';
 import { stopAll, type TestClient, type TestWorld } from '../../testing/index.ts';
@@ -106,7 +106,7 @@ t.test('[MESH-4] a device passes on only so many signals, and none in a circle',
   t.equal(await passedOn([idC], [idB]), 0, 'the sender must name itself');
   t.equal(await passedOn([idA, idB], [idC]), 0, 'it has been here before');
   t.equal(await passedOn(Array(12).fill(idB), [idC]), 0, 'its way is too long');
-  t.ok((await passedOn([idB], [idC], 2 * PASSED_PER_MINUTE_MAX)) <= PASSED_PER_MINUTE_MAX);
+  t.ok((await passedOn([idB], [idC], 2 * FORWARDED_PER_MINUTE_MAX)) <= FORWARDED_PER_MINUTE_MAX);
   await stopAll(a, b, c);
 });
 

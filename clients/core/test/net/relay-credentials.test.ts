@@ -1,5 +1,5 @@
 import t from 'tap';
-import { Relays } from '../../src/net/paths/relays.ts';
+import { TurnServers } from '../../src/net/paths/relays.ts';
 import { scopeOn } from '../../testing/scope-on.ts';
 import { VirtualTime } from '../../testing/virtual-time.ts';
 
@@ -7,7 +7,7 @@ t.test('an engine that stops while it asks for relays does not ask again', async
   const clock = new VirtualTime();
   let requests = 0;
   const scope = scopeOn(clock);
-  const relays = new Relays({
+  const relays = new TurnServers({
     scope,
     nowMs: () => clock.nowMs(),
     ask: async () => {

@@ -2,10 +2,10 @@ import t from 'tap';
 import { Bitfield } from '../../src/blocks/files/bitfield.ts';
 import { Download } from '../../src/blocks/files/download.ts';
 import {
-  REST_FIRST_MS,
-  RESTS_KEPT_MS,
   STRIKE_PAUSE_MS,
   STRIKES_KEPT_MS,
+  SUSPENSION_FIRST_MS,
+  SUSPENSIONS_KEPT_MS,
 } from '../../src/net/limits.ts';
 import { Credibility } from '../../src/net/mesh/credibility.ts';
 import { Scores } from '../../src/net/mesh/scores.ts';
@@ -38,10 +38,10 @@ t.test('[MESH-7] three broken promises begin a rest, and each further one is lon
   t.equal(score.penalty('neighbour'), 1, 'old strikes are forgotten');
   await strike(2);
   t.same([score.rests('neighbour'), score.rests('source')], [true, false]);
-  t.equal(await restMs(), REST_FIRST_MS);
+  t.equal(await restMs(), SUSPENSION_FIRST_MS);
   await strike(3);
-  t.equal(await restMs(), 2 * REST_FIRST_MS);
-  await time.pass(RESTS_KEPT_MS);
+  t.equal(await restMs(), 2 * SUSPENSION_FIRST_MS);
+  await time.pass(SUSPENSIONS_KEPT_MS);
   t.equal(score.penalty('neighbour'), 0);
 });
 
@@ -60,7 +60,7 @@ t.test('[MESH-7] a source that was silent rests, and is asked again afterwards',
   await b.until('it rests', () => score.rests('source'));
   t.equal(requests.length, 3);
   changeSent(b, {});
-  await world.time.pass(REST_FIRST_MS - 1_000);
+  await world.time.pass(SUSPENSION_FIRST_MS - 1_000);
   t.not(transferOf(b, entryId)?.state, 'complete');
   await untilComplete(b, entryId);
 

@@ -1,8 +1,8 @@
 // A message counts as delivered only where its text can be read. The length of a log does not show that.
 
 import t from 'tap';
-import { BODIES_ANSWER_MS } from '../../src/records/limits.ts';
-import { recordPlace } from '../../src/records/logs/entry-id.ts';
+import { BODIES_ANSWER_TIMEOUT_MS } from '../../src/records/limits.ts';
+import { positionOfEntry } from '../../src/records/logs/entry-id.ts';
 import { act, join, messageAt, restart, say, userOf } from '../../testing/conversation.ts';
 import {
   furtherDevice,
@@ -72,7 +72,7 @@ t.test('[CLI-21] a body that its author has deleted holds up no later message', 
   await settle(author);
   const later = await say(author, 'new');
   let member = await reopen(placeB);
-  await world.time.pass(BODIES_ANSWER_MS + 10_000);
+  await world.time.pass(BODIES_ANSWER_TIMEOUT_MS + 10_000);
   t.same(member.texts, ['new']);
   t.same([waitingFor(author, user), messageAt(author, later).heldByOthers], [0, 1]);
   member = await restart(member, placeB);
@@ -93,7 +93,7 @@ t.test('[CLI-21] nor does it on a device that is only ever online briefly', asyn
   await settle(author);
   await say(author, 'new');
   const member = await reopen(placeB);
-  await world.time.pass(BODIES_ANSWER_MS / 2);
+  await world.time.pass(BODIES_ANSWER_TIMEOUT_MS / 2);
   await member.stop();
   t.equal(waitingFor(author, user), 0);
   t.same(await placeB.store.list('awaited/'), []);
@@ -115,7 +115,7 @@ t.test('[CLI-21] nor does it once the device that wrote it is signed out', async
   await settle(other);
   const member = await reopen(placeB);
   await member.until('it lacks the body', () => member.pool.missing === 1);
-  await world.time.pass(BODIES_ANSWER_MS + 10_000);
+  await world.time.pass(BODIES_ANSWER_TIMEOUT_MS + 10_000);
   t.same([member.pool.missing, await placeB.store.list('awaited/')], [undefined, []]);
   await stopAll(other, member);
 });
@@ -152,7 +152,7 @@ t.test('the newest message of an opened history is there after a restart', async
 t.test('[CLI-21] a body goes on to a neighbour that has asked before it was here', async (t) => {
   const { a, b, placeA, placeB } = await twoInAPool();
   await b.stop();
-  const [logKey, seq] = recordPlace(await say(a, 'late words'));
+  const [logKey, seq] = positionOfEntry(await say(a, 'late words'));
   const records = (await a.openPool.logs.reader.read(logKey, 0, seq + 1)).map(({ wire }) => wire);
   await a.stop();
   const member = await reopen(placeB);

@@ -1,6 +1,6 @@
 import t from 'tap';
 import { deliveryStatus, type Id, type PoolView } from '../../src/index.ts';
-import { recordPlace } from '../../src/records/logs/entry-id.ts';
+import { positionOfEntry } from '../../src/records/logs/entry-id.ts';
 import { messageAt, say, userOf } from '../../testing/conversation.ts';
 import {
   fileOf,
@@ -15,7 +15,7 @@ const markOf = (client: TestClient, id: Id, changes: Partial<PoolView> = {}) =>
 
 /** A mailbox that has the record with this id. */
 function mailboxWith(id: Id, files: NonNullable<PoolView['mailbox']>['files'] = {}) {
-  const [logKey, seq] = recordPlace(id);
+  const [logKey, seq] = positionOfEntry(id);
   return { mailbox: { isOn: true, uploaded: { [logKey]: [[seq, seq + 1] as const] }, files } };
 }
 

@@ -5,7 +5,7 @@ import { isUnread } from '../../src/index.ts';
 import { AbsentMessages } from '../../src/pool/unread/absent-messages.ts';
 import { has, type Runs, sizeOf, withoutRun, withRun } from '../../src/pool/unread/runs.ts';
 import { loadUnread } from '../../src/pool/unread/stored-unread.ts';
-import { recordPlace } from '../../src/records/logs/entry-id.ts';
+import { positionOfEntry } from '../../src/records/logs/entry-id.ts';
 import {
   act,
   join,
@@ -70,7 +70,7 @@ t.test('in an open pool, only what was shown is read, on all own devices', async
     [phone.pool.unread, phone.pool.unreadRuns, await firstUnread(phone)],
     [0, undefined, undefined],
   );
-  const [logKey, seq] = recordPlace(three);
+  const [logKey, seq] = positionOfEntry(three);
   t.equal(phone.openPool.values.readLength(logKey), seq + 1, 'the mark is shared');
   await stopAll(again, phone, b);
 });
@@ -217,7 +217,7 @@ t.test(
     await say(b, 'read');
     await say(b, 'by log');
     await act(b, (rockpool) => rockpool.renameMe('Ben', 0));
-    const [logKey, seq] = recordPlace(await say(b, 'by log too'));
+    const [logKey, seq] = positionOfEntry(await say(b, 'by log too'));
     await say(c, 'only in the total');
     const pool = fromHex(a.pool.id) ?? new Uint8Array();
     await a.stop();

@@ -3,7 +3,7 @@
 import { RECORDS_PER_FRAME_MAX, type WireRecord } from '@rockpool/protocol';
 import t from 'tap';
 import { LOOSE_BYTES_PER_AUTHOR_MAX } from '../../src/records/limits.ts';
-import { recordPlace } from '../../src/records/logs/entry-id.ts';
+import { positionOfEntry } from '../../src/records/logs/entry-id.ts';
 import { joinApart } from '../../testing/apart.ts';
 import {
   act,
@@ -66,7 +66,7 @@ t.test('[CLI-22] a loose message is shown, unread once, and joins its log', asyn
     id = await say(a, 'beyond');
   });
   let b = await swap();
-  const [logKey, seq] = recordPlace(id);
+  const [logKey, seq] = positionOfEntry(id);
   const result = await receive(b, loose);
   t.match(result, { needsChains: false, refused: { length: 0 }, loose: { length: 1 } });
   t.same([b.texts, b.pool.unread, b.pool.missing], [['beyond'], 1, 1]);

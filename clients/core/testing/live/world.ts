@@ -3,7 +3,7 @@
 
 import { type ChannelFrame, toHex } from '@rockpool/protocol';
 import { Log } from '../../src/base/log.ts';
-import type { OwnScope } from '../../src/base/scope.ts';
+import type { ClosableScope } from '../../src/base/scope.ts';
 import { Broadcasts } from '../../src/features/broadcasts/broadcasts.ts';
 import { CONNECTIONS_MAX } from '../../src/net/limits.ts';
 import type { MeshDevice } from '../../src/net/mesh/mesh-deps.ts';
@@ -43,7 +43,7 @@ export interface DeviceOptions {
 export class LiveDevice {
   readonly id: string;
   readonly identity: MeshDevice;
-  readonly scope: OwnScope;
+  readonly scope: ClosableScope;
   readonly topics: Topics;
   readonly broadcasts: Broadcasts;
   readonly scores: Scores;

@@ -3,7 +3,7 @@
 
 import { type Bytes, type Head, type Ref, toHex } from '@rockpool/protocol';
 import type { Platform } from '../../src/base/ports.ts';
-import { OwnScope } from '../../src/base/scope.ts';
+import { ClosableScope } from '../../src/base/scope.ts';
 import { RowWriter } from '../../src/base/store/row-writer.ts';
 import { Swarm } from '../../src/blocks/files/swarm.ts';
 import { Mesh } from '../../src/net/mesh/mesh.ts';
@@ -61,7 +61,7 @@ export class Program implements Client {
     this.#platform = platform;
     const writer = new RowWriter(platform.store);
     this.logs = this.#createLogs(writer);
-    const scope = new OwnScope(platform);
+    const scope = new ClosableScope(platform);
     this.#sync = new PoolSync({
       scope,
       clock: scope,

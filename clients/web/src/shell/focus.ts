@@ -17,7 +17,7 @@ export function focusPane(pane: Pane): void {
  * Returns a click handler for a button that disappears when pressed. The handler applies `change` and moves the focus
  * to the conversation.
  */
-export function leavingButton(change: () => void): () => void {
+export function thenFocusConversation(change: () => void): () => void {
   return () => {
     change();
     focusPane('conversation');

@@ -22,13 +22,13 @@ import { SenderContext, useOutbox } from './composer/use-outbox.ts';
 import { AudienceDialog } from './composer/whisper-guard.tsx';
 import { Conversation } from './conversation/conversation.tsx';
 import { Dialogs } from './dialogs.tsx';
-import { isConversationCovered, LiveBriefs } from './live/live-frames.tsx';
+import { isConversationCovered, MiniPanels } from './live/live-frames.tsx';
 import { LocationQuestion } from './location/location-notices.tsx';
 import { hasHadPool, useOpenPool } from './open-pool.ts';
-import { PageBars, PlaceOfBars } from './page-bars.tsx';
+import { PageBars, PageBarsSlot } from './page-bars.tsx';
 import { inListOrder } from './rail/list-order.ts';
 import { PoolRail } from './rail/pool-rail.tsx';
-import { drawAll, useSlots } from './slots.ts';
+import { renderSlot, useSlots } from './slots.ts';
 import { poolTraits } from './traits.ts';
 import { useKeyboard } from './use-keyboard.ts';
 import './home.css';
@@ -57,7 +57,7 @@ export function Home() {
   const bars = (
     <>
       <DeviceBanners />
-      {drawAll(pageBars, {})}
+      {renderSlot(pageBars, {})}
     </>
   );
   return (
@@ -87,7 +87,7 @@ function Panes() {
   const isConversationShown = shown === 'conversation' || !isOnePane;
   const isCovered = useObservable(isConversationCovered);
   const isRead = usePageInUse() && isConversationShown && !isCovered;
-  const bars = isConversationShown && <PlaceOfBars />;
+  const bars = isConversationShown && <PageBarsSlot />;
   const seenId = isRead ? active?.id : undefined;
   const draftOf = useDrafts(listed, seenId);
   const outbox = useOutbox();
@@ -108,19 +108,19 @@ function Panes() {
         activeId={active?.id ?? wantedId}
         draftOf={(id) => (id === active?.id && !isOnePane ? '' : draftOf(id).text)}
         onOpen={openPool}
-        bars={isOnePane && shown === 'pools' && <PlaceOfBars />}
+        bars={isOnePane && shown === 'pools' && <PageBarsSlot />}
       />
       <main className="home-main">
         {/* The panels share one limited height, so that space remains for the conversation. */}
         <div className="live-panels">
-          {drawAll(slots.panels, {
+          {renderSlot(slots.panels, {
             pools: listed,
             shownId: isConversationShown ? active?.id : undefined,
           })}
         </div>
         {open === 'missing' && <MissingPool />}
         {open === undefined && (
-          <section className="no-pools">{drawAll(slots.withoutPools, {})}</section>
+          <section className="no-pools">{renderSlot(slots.withoutPools, {})}</section>
         )}
         {active === undefined && bars}
         {active !== undefined && (
@@ -145,9 +145,9 @@ function Panes() {
           onClose={details.toggle}
         />
       )}
-      {!isConversationShown && <LiveBriefs />}
+      {!isConversationShown && <MiniPanels />}
       <Dialogs pool={active} pools={listed} draftOf={draftOf} outbox={outbox} />
-      {drawAll(slots.pageParts, { pool: active })}
+      {renderSlot(slots.pageParts, { pool: active })}
       <LocationQuestion />
       <AudienceDialog />
     </div>
@@ -221,17 +221,17 @@ function Details(props: {
       </header>
       {!isOwn && (
         <>
-          {drawAll(detailControls, { pool })}
+          {renderSlot(detailControls, { pool })}
           <div className="details-actions">
             <Button variant="quiet" onClick={() => openDialog('settings')}>
               {t(poolTraits(pool).pair ? 'settings.chat' : 'settings')}
             </Button>
-            {drawAll(detailButtons, { pool })}
+            {renderSlot(detailButtons, { pool })}
           </div>
         </>
       )}
-      {drawAll(isOwn ? ownDetailSections : detailSections, { pool, onShow: props.onShow })}
-      {isOnlyPane && <PlaceOfBars />}
+      {renderSlot(isOwn ? ownDetailSections : detailSections, { pool, onShow: props.onShow })}
+      {isOnlyPane && <PageBarsSlot />}
     </Pane>
   );
 }

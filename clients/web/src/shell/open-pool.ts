@@ -2,7 +2,7 @@
 
 import type { Id, Me, PoolView } from '@rockpool/client-core';
 import { useEffect, useState } from 'react';
-import { keepIfPossible, pageStorage } from '../platform/adapters/borrowed-computer.ts';
+import { pageStorage, storeIfPossible } from '../platform/adapters/borrowed-computer.ts';
 import { OPEN_POOL } from '../platform/first-screen.ts';
 import { isSecretLink, OWN_POOL } from '../platform/place/place.ts';
 import { places, usePlace } from '../platform/place/use-place.ts';
@@ -34,9 +34,9 @@ export function useOpenPool(pools: readonly PoolView[]): PoolView | 'missing' | 
     if (namedId === undefined) return;
     known.add(namedId);
     setLastId(namedId);
-    keepIfPossible(OPEN_POOL, namedId);
+    storeIfPossible(OPEN_POOL, namedId);
   }, [known, namedId]);
-  useKeepInAddress(open?.id);
+  useKeepInUrl(open?.id);
   return isMissing ? 'missing' : open;
 }
 
@@ -51,7 +51,7 @@ export function hasHadPool(me: Me | undefined): boolean {
  * Puts the open pool into the URL. On a phone, also adds a history entry, so that Back leads to the list of pools
  * before it leaves the app.
  */
-function useKeepInAddress(poolId: Id | undefined): void {
+function useKeepInUrl(poolId: Id | undefined): void {
   const place = usePlace();
   const { arrival, me } = useView();
   // While a new device fetches its pools, none is put into the URL. The default is the pool with the newest message,

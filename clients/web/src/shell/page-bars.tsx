@@ -18,7 +18,7 @@ export function PageBars(props: { readonly bars: ReactNode; readonly children: R
 }
 
 /** Marks where the bars appear. The page must render exactly one `PageBarsSlot` at a time. */
-export function PlaceOfBars() {
+export function PageBarsSlot() {
   const bars = useContext(BarsContext);
   const take = useCallback((place: HTMLElement | null) => bars && place?.append(bars), [bars]);
   return <div className="page-bars" ref={take} />;

@@ -14,7 +14,7 @@ export function useSlots(): Slots {
  * Renders a slot's components. They need no React keys, because the list never changes. A component that throws is
  * omitted until its message or pool changes.
  */
-export function drawAll<Props extends object>(
+export function renderSlot<Props extends object>(
   parts: readonly FunctionComponent<Props>[],
   props: NoInfer<Props>,
 ) {

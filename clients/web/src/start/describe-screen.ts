@@ -18,7 +18,7 @@ import { t } from '../shell/conversation/texts.ts';
 import type { Slots } from '../shell/feature.ts';
 import { filesOf, hasPart, withAlbums } from '../shell/message/albums.ts';
 import { foldedText } from '../shell/message/folded-text.ts';
-import { withoutMarks } from '../shell/message/markdown.ts';
+import { withoutMarkup } from '../shell/message/markdown.ts';
 import { shownBlocks } from '../shell/message/message-text.tsx';
 import { deviceOf } from '../shell/message/people-in-words.ts';
 import { t as ofMessages } from '../shell/message/texts.ts';
@@ -63,7 +63,7 @@ export function describeScreen(pool: PoolView, slots: Slots): Screen | undefined
   const firstUnread = pool.unread > 0 ? entries.findIndex((it) => hasPart(it, unreadId)) : Infinity;
   // A pool opens at its first unread message. If the rows do not reach back that far, none are stored, because they
   // would only flash up before the list jumps.
-  const from = firstUnread > stop && isWritten(pool) ? stop + 1 : entries.length;
+  const from = firstUnread > stop && hasAnyMessage(pool) ? stop + 1 : entries.length;
   const facts = rowFacts(pool);
   const rows = entries.slice(from).map((entry, offset): ScreenRow => {
     const before = entries[from + offset - 1];
@@ -97,7 +97,7 @@ export function describeScreen(pool: PoolView, slots: Slots): Screen | undefined
 const isOwnText = ({ mine, kind }: Entry) => mine && kind === 'text';
 
 /** Returns true if the pool has a message. A pool without messages shows an invitation instead of the list. */
-function isWritten({ entries }: PoolView): boolean {
+function hasAnyMessage({ entries }: PoolView): boolean {
   return entries.some(({ kind }) => kind === 'text' || kind === 'file');
 }
 
@@ -163,7 +163,7 @@ function messageOf(
     ...(replyTo && {
       quote: [
         replyTo.author ? shownName(replyTo.author) : '',
-        withoutMarks(replyTo.text ?? ''),
+        withoutMarkup(replyTo.text ?? ''),
       ] as const,
     }),
     ...(entry.kind === 'text' && entry.versions && { edited: ofMessages('edited') }),

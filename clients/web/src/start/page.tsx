@@ -162,14 +162,14 @@ function Incomplete({ retry }: { readonly retry?: () => void }) {
   );
 }
 
-const LONG_MS = 8_000;
+const SLOW_START_MS = 8_000;
 
 /** The startup screen: only the logo from `tokens.css` at first, and a hint after SLOW_START_MS. */
 function Opening() {
   const [long, setLong] = useState(false);
 
   useEffect(() => {
-    const timer = setTimeout(() => setLong(true), LONG_MS);
+    const timer = setTimeout(() => setLong(true), SLOW_START_MS);
     return () => clearTimeout(timer);
   }, []);
 

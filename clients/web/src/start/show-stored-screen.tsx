@@ -10,7 +10,7 @@ import { firstPoolId } from '../platform/first-screen.ts';
 import { zoneKey } from '../platform/language/formatter.ts';
 import { language } from '../platform/language/language.ts';
 import { logged } from '../platform/log.ts';
-import { isSecretLink, THE_END } from '../platform/place/place.ts';
+import { CONVERSATION_END, isSecretLink } from '../platform/place/place.ts';
 import { places } from '../platform/place/use-place.ts';
 import { earlyTarget, earlyTexts } from '../shell/composer/early-texts.ts';
 import { MESSAGE_FIELD } from '../shell/focus.ts';
@@ -87,7 +87,7 @@ async function paint(): Promise<void> {
 
 function opensAtEnd(poolId: Id): boolean {
   const { pane, dialog } = places.current();
-  return !pane && !dialog && (places.topEntryIn(poolId) ?? THE_END) === THE_END;
+  return !pane && !dialog && (places.topEntryIn(poolId) ?? CONVERSATION_END) === CONVERSATION_END;
 }
 
 async function readScreen(poolId: Id): Promise<Screen | undefined> {

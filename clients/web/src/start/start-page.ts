@@ -16,7 +16,7 @@ import type { OpenPlace } from '../platform/service-worker/build.ts';
 import type { AppServices } from '../platform/services.ts';
 import { Tab } from '../platform/tabs/tab.ts';
 import { storeEarlyTexts } from '../shell/composer/early-texts.ts';
-import { ownError } from '../ui/own-error.ts';
+import { pageError } from '../ui/own-error.ts';
 import { loadPanesEarly, type PageState } from './page.tsx';
 import { showStoredScreen } from './show-stored-screen.tsx';
 import { pagePlatform, type StoredEngine, startStored } from './start-app.ts';
@@ -61,7 +61,7 @@ async function startTab(show: (state: PageState) => void): Promise<void> {
     // The engine reads a secret link, such as an invite, only at its start. So a tab with one restarts the engine here.
     takesOver: isSecretLink(location.hash),
     isVisible: () => document.visibilityState === 'visible',
-    failure: () => ({ ok: false, error: ownError(t, 'interrupted') }),
+    failure: () => ({ ok: false, error: pageError(t, 'interrupted') }),
     start: (stayAlone) =>
       startStored(page.storageWarnings, (screen) => {
         // This callback runs if the passkey lock is on. Only the tab that the person unlocks may show the data, so it

@@ -1,7 +1,11 @@
 // Starts the page as the window of an agent, which runs the engine.
 
 import { TAB_PROTOCOL } from '@rockpool/client-core/remote';
-import { AGENT_STOPS, type AskAgent, type Welcome } from '@rockpool/client-core/window';
+import {
+  AGENT_STOPPED_CLOSE_CODE,
+  type AskAgent,
+  type Welcome,
+} from '@rockpool/client-core/window';
 import english from '../../messages/en/window.json' with { type: 'json' };
 import { NoAgent } from '../features/window/window-banners.tsx';
 import { AgentValues, agentBlobs } from '../platform/adapters/agent-storage.ts';
@@ -16,10 +20,10 @@ import type { AppServices } from '../platform/services.ts';
 import {
   type AgentConnection,
   connectToAgent,
-  firstAdmission,
+  initialCredentials,
 } from '../platform/tabs/agent-connection.ts';
 import { WindowRockpool } from '../platform/tabs/window-rockpool.ts';
-import { ownError } from '../ui/own-error.ts';
+import { pageError } from '../ui/own-error.ts';
 import type { PageState } from './page.tsx';
 
 const t = texts('window', english);
@@ -33,14 +37,14 @@ const LANGUAGE_CHOSEN_KEY = 'rockpool-window-language';
 export async function startWindow(show: (state: PageState) => void): Promise<void> {
   const end = (reason: Parameters<typeof NoAgent>[0]['reason']) =>
     show({ kind: 'opening', screen: <NoAgent reason={reason} /> });
-  const interrupted = { ok: false, error: ownError(t, 'interrupted') } as const;
+  const interrupted = { ok: false, error: pageError(t, 'interrupted') } as const;
   const askAgent = (async (...asked: unknown[]) =>
     // A call is rejected only if the connection has ended.
     (await connection?.client.call('ask', asked).catch(() => undefined)) ??
     interrupted) as AskAgent;
   const api = new WindowRockpool(askAgent, {
     interrupted,
-    notHere: { ok: false, error: ownError(t, 'notHere') },
+    notHere: { ok: false, error: pageError(t, 'notHere') },
   });
   let connection: AgentConnection | undefined;
   let isRemoved = false;
@@ -49,7 +53,7 @@ export async function startWindow(show: (state: PageState) => void): Promise<voi
     const view = connection?.client.view();
     isRemoved ||= view?.server.isDeviceUnknown === true || view?.me?.isRemoved === true;
   };
-  const admission = firstAdmission();
+  const admission = initialCredentials();
   connection = admission && (await connectToAgent(admission, update));
   if (connection === undefined) return end(admission?.proof ? 'stopped' : 'refused');
   const { welcome } = connection;
@@ -75,7 +79,8 @@ export async function startWindow(show: (state: PageState) => void): Promise<voi
   };
   show({ kind: 'ready', services: { ...servicesOf(api), askAgent, startAnew: signOut } });
   while (connection !== undefined) {
-    let remainingTries = (await connection.closed) === AGENT_STOPS ? 0 : RECONNECTS_MAX;
+    let remainingTries =
+      (await connection.closed) === AGENT_STOPPED_CLOSE_CODE ? 0 : RECONNECTS_MAX;
     connection = undefined;
     update();
     while (connection === undefined && remainingTries-- > 0) {

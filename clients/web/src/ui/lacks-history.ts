@@ -21,7 +21,7 @@ export function lacksHistory({ entries, members, hasInventedName, rules }: PoolV
  * Returns true if the pool's early messages seem to be missing: they had already expired in the mailbox when this
  * device was added, and the device has no message from that time.
  */
-export function lacksEarlier(pool: PoolView, me: Me | undefined): boolean {
+export function lacksEarlyMessages(pool: PoolView, me: Me | undefined): boolean {
   const addedMs = me?.devices.find(({ deviceId }) => deviceId === me.deviceId)?.addedMs ?? 0;
   const mailSinceMs = addedMs - MAILBOX_ITEM_LIFE_MAX_MS;
   const { createdMs = Infinity, rules } = pool;

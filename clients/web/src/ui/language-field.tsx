@@ -4,7 +4,7 @@ import { languageNames } from 'virtual:translations';
 import { useState } from 'react';
 import { chooseLanguage, chosenLanguage } from '../platform/language/choice.ts';
 import { Failure } from './failure.tsx';
-import { ownError } from './own-error.ts';
+import { pageError } from './own-error.ts';
 import { SelectField } from './select-field.tsx';
 import { t } from './texts.ts';
 import { TranslationNotice } from './translation-notice.tsx';
@@ -23,7 +23,7 @@ export function LanguageField() {
         onChoose={(tag) => (chooseLanguage(tag) ? location.reload() : setFailed(true))}
       />
       <TranslationNotice />
-      {hasFailed && <Failure error={ownError(t, 'languageNotStored')} />}
+      {hasFailed && <Failure error={pageError(t, 'languageNotStored')} />}
     </>
   );
 }

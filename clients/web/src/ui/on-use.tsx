@@ -6,10 +6,10 @@ import { LoadedOnUse, loadedSoon } from '../platform/loaded-on-use.ts';
 import { Button } from './button.tsx';
 import { Dialog } from './dialog.tsx';
 import { Failure } from './failure.tsx';
-import { ownError } from './own-error.ts';
+import { pageError } from './own-error.ts';
 import { t } from './texts.ts';
 
-const NOT_LOADED = ownError(t, 'notLoaded');
+const NOT_LOADED = pageError(t, 'notLoaded');
 
 /** The loading state that is passed to a placeholder component. */
 export interface Loading {

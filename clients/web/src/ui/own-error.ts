@@ -11,7 +11,7 @@ const explained = new WeakSet<object>();
  * Creates an error from the texts `NAME.message` and `NAME.remedy`. The texts are looked up only when the error is
  * shown, so the error can be a module-level constant.
  */
-export function ownError<Name extends string>(
+export function pageError<Name extends string>(
   textOf: Texts<NoInfer<`${Name}.message` | `${Name}.remedy`>>,
   name: Name,
   code: ActionError['code'] = 'DEVICE_FAILED',
@@ -30,7 +30,7 @@ export function ownError<Name extends string>(
 }
 
 /** This error is shown for an unexpected exception. */
-export const DEVICE_FAILURE = ownError(t, 'unexpected');
+export const DEVICE_FAILURE = pageError(t, 'unexpected');
 
 /** Logs an exception and returns a failed result to show to the person. Pass this function to `catch`. */
 export function failedUnexpectedly(cause: unknown): ActionResult<never> {

@@ -18,7 +18,7 @@ interface PopupProps {
 
 /** Shows a few choices beside a button. On a touch screen, shows them in a bottom sheet within reach of the thumb. */
 export function Popup(props: PopupProps) {
-  if (!isTouchScreen() && props.beside) return <Beside {...props} beside={props.beside} />;
+  if (!isTouchScreen() && props.beside) return <AnchoredPopup {...props} beside={props.beside} />;
   return (
     <Dialog title={props.title} onClose={props.onClose}>
       {props.children}
@@ -26,7 +26,12 @@ export function Popup(props: PopupProps) {
   );
 }
 
-function Beside({ title, beside, onClose, children }: PopupProps & { readonly beside: DOMRect }) {
+function AnchoredPopup({
+  title,
+  beside,
+  onClose,
+  children,
+}: PopupProps & { readonly beside: DOMRect }) {
   const element = useRef<HTMLDialogElement>(null);
   useLayoutEffect(() => {
     const dialog = element.current;

@@ -1,6 +1,6 @@
 import { MESSAGE_TEXT_BYTES_MAX, utf8 } from '@rockpool/protocol';
 import type { FuzzTarget } from '@rockpool/protocol/fuzz';
-import { parseMarkdown, proseOf, withoutMarks } from '../../src/shell/message/markdown.ts';
+import { parseMarkdown, proseOf, withoutMarkup } from '../../src/shell/message/markdown.ts';
 import { splitAtLinks } from '../../src/shell/message/text-links.ts';
 
 /** Every text is read: what is no mark is shown as it is. */
@@ -38,7 +38,7 @@ export const target: FuzzTarget = {
   accepts(input) {
     const text = new TextDecoder().decode(input);
     for (const prose of proseOf(parseMarkdown(text))) splitAtLinks(prose);
-    withoutMarks(text);
+    withoutMarkup(text);
     return true;
   },
 };

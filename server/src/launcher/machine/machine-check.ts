@@ -8,7 +8,7 @@ import { isInitialised } from '@rockpool/cluster';
 import { passkeysProblem } from '../../before-start.ts';
 import { loadConfig } from '../../config.ts';
 import { OperatorFailure } from '../../operator-errors.ts';
-import { readOwnCertificate, wrongDates } from '../own-certificate.ts';
+import { invalidDatesWarning, readOwnCertificate } from '../own-certificate.ts';
 import { ownPeerAddress } from './machine-data.ts';
 import type { MachineSettings } from './machine-settings.ts';
 
@@ -38,7 +38,8 @@ export async function missingOnMachine(settings: MachineSettings): Promise<reado
     problems.push(`${behindProxy.host} in ROCKPOOL_BEHIND_PROXY is no address of this machine.`);
   try {
     const hosts = config.origins.map((origin) => new URL(origin).hostname);
-    const dates = certificate && wrongDates(certificate, readOwnCertificate(certificate, hosts));
+    const dates =
+      certificate && invalidDatesWarning(certificate, readOwnCertificate(certificate, hosts));
     if (dates) problems.push(dates);
     await ownPeerAddress(config);
   } catch (error) {

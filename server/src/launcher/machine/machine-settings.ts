@@ -61,7 +61,7 @@ export const MACHINE_VARIABLES = {
 } as const satisfies Readonly<Record<string, MachineVariable>>;
 
 /** Matches the settings of other kinds of deployment, which would silently do nothing here. */
-const FOREIGN =
+const UNSUPPORTED_SETTINGS =
   /^(ROCKPOOL_(CONFIG|MAILBOX_MACHINE|ALWAYS_ON)|CLUSTER_(SECRET|NODES)|MACHINE_(ADDRESS|PEERS)|RELAY_(ADDRESS|SECRET)|FRONT_DOOR_\w+)$/;
 /** The health check in deploy/Dockerfile uses this port too. */
 const NODE_HTTP_PORT = '7480';
@@ -179,7 +179,7 @@ function wrongValues(env: Environment, read: Read): readonly string[] {
   return Object.keys(env).flatMap((name) => {
     const [text, variable] = [read(name), variables[name]];
     if (text === undefined) return [];
-    if (FOREIGN.test(name))
+    if (UNSUPPORTED_SETTINGS.test(name))
       return `${name} is not a setting of this container (docs/reference/settings.md, "One container")`;
     return variable?.isValid(text) === false ? `${name} must be ${variable.means}` : [];
   });

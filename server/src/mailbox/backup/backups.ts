@@ -84,7 +84,7 @@ export class Backups {
     this.#deps = { objects, usage: this.usage, nowMs, newId: () => randomInt(2 ** 47) };
     this.scrub = new Scrub(saved, {
       ...{ ...options, checked, directory },
-      mend: () => this.#mend(),
+      mend: () => this.#repairDamaged(),
       findLosses: (pool) => this.#findLosses(pool),
       pools: () => [...this.#pools.keys()],
     });
@@ -147,7 +147,7 @@ export class Backups {
   }
 
   list({ pool, user }: Asker, request: BackupRequest<'look'>): BackupAnswer<'look'> {
-    const answer = this.#of(hex(pool)).list(hex(user), request);
+    const answer = this.#backupOf(hex(pool)).list(hex(user), request);
     if (answer.room === undefined) return answer;
     const onDisk = this.#freeBytes - this.#options.freeMin.files;
     return { ...answer, room: Math.max(0, Math.floor(Math.min(answer.room, onDisk))) };
@@ -159,7 +159,7 @@ export class Backups {
     { parts }: BackupRequest<'read'>,
     reserve: (bytes: number) => void,
   ): Promise<BackupAnswer<'read'>> {
-    const backup = this.#of(hex(pool));
+    const backup = this.#backupOf(hex(pool));
     const { chosen, bytes, more } = chooseToRead(parts, BACKUP_READ_ITEMS_MAX, (part) =>
       backup.find(hex(user), part),
     );
@@ -174,7 +174,7 @@ export class Backups {
 
   async people(asker: Asker, { users }: BackupRequest<'people'>): Promise<BackupAnswer<'people'>> {
     const people = [...new Map(users.map((it) => [hex(it), it]))].flatMap(([pool, user]) =>
-      this.#of(pool)
+      this.#backupOf(pool)
         .personItems(hex(asker.user))
         .filter(({ bytes }) => bytes <= BACKUP_PERSON_BYTES_MAX)
         .map(async (item) => (await this.#dataOf(pool, item)).map((data) => [user, data] as const)),
@@ -207,21 +207,21 @@ export class Backups {
       throw new Refusal('tooMany', RETRY_AFTER_MS);
     return this.#queues.run(pool, () => {
       if (!this.#pools.has(pool) && this.#pools.size >= POOLS_MAX) throw new Refusal('full');
-      const backup = this.#of(pool);
+      const backup = this.#backupOf(pool);
       this.#pools.set(pool, backup);
-      return this.#watch('write', work(backup));
+      return this.#trackStoreFailure('write', work(backup));
     });
   }
 
   /** Runs a write from a standby. It bypasses the index, so the caller must call `reload` after the last one. */
   adopt(pool: string, write: () => Promise<void>): Promise<void> {
     if (!this.#isLoaded) throw new Refusal('noStore');
-    return this.#queues.run(pool, () => this.#watch('write', write()));
+    return this.#queues.run(pool, () => this.#trackStoreFailure('write', write()));
   }
 
   async reload(pool: string): Promise<void> {
     if (!this.#isLoaded) throw new Refusal('noStore');
-    await this.#queues.run(pool, () => this.#watch('read', this.#load(pool)));
+    await this.#queues.run(pool, () => this.#trackStoreFailure('read', this.#load(pool)));
   }
 
   async resume(): Promise<void> {
@@ -244,7 +244,7 @@ export class Backups {
   /** Loads the index if necessary, and erases what is due. The sweep never rejects, and repeats until `pause` is called. */
   sweep(): Promise<void> {
     return this.#sweeps.run(async () => {
-      const pauseMs = await this.#watch('sweep', this.#sweep()).then(
+      const pauseMs = await this.#trackStoreFailure('sweep', this.#sweep()).then(
         () => SWEEP_EVERY_MS,
         () => RETRY_AFTER_MS,
       );
@@ -276,7 +276,7 @@ export class Backups {
     }
     for (const pool of [...this.#pools.keys()]) {
       for (let hasMore = true; hasMore && !this.#isPaused; )
-        hasMore = await this.#queues.run(pool, () => this.#of(pool).sweep());
+        hasMore = await this.#queues.run(pool, () => this.#backupOf(pool).sweep());
       // The loop yields here, because a sweep that erases nothing never waits for I/O and would block all requests.
       await new Promise(setImmediate);
     }
@@ -287,7 +287,7 @@ export class Backups {
   }
 
   /** [BKP-20] Repairs damaged and lost objects from the operator's backup folder, and brings the index up to date. */
-  async #mend(): Promise<void> {
+  async #repairDamaged(): Promise<void> {
     await this.#sweeps.settled();
     for (const [pool, names] of Map.groupBy(this.#checked.unlisted(ROOT), poolOf))
       await this.#queues.run(pool, async () => {
@@ -379,8 +379,8 @@ export class Backups {
    * Devices upload a lost item again only once the index stops listing it.
    */
   async #dataOf(pool: string, item: Item): Promise<readonly Uint8Array[]> {
-    const backup = this.#of(pool);
-    const data = await this.#watch('read', backup.dataOf(item));
+    const backup = this.#backupOf(pool);
+    const data = await this.#trackStoreFailure('read', backup.dataOf(item));
     if (data === 'missing' && !this.#poolsToReload.has(pool) && this.#pools.get(pool) === backup) {
       this.#poolsToReload.add(pool);
       await this.reload(pool).finally(() => this.#poolsToReload.delete(pool));
@@ -388,13 +388,13 @@ export class Backups {
     return typeof data === 'string' ? [] : [data];
   }
 
-  #of(pool: string): PoolBackup {
+  #backupOf(pool: string): PoolBackup {
     if (!this.#isLoaded) throw new Refusal('noStore');
     return this.#pools.get(pool) ?? new PoolBackup(this.#deps, pool);
   }
 
   /** Turns a failure of the store into a refusal, and logs only the first of consecutive failures. */
-  async #watch<T>(kind: 'sweep' | 'read' | 'write', work: Promise<T>): Promise<T> {
+  async #trackStoreFailure<T>(kind: 'sweep' | 'read' | 'write', work: Promise<T>): Promise<T> {
     try {
       const result = await work;
       this.#failing.delete(kind);

@@ -22,7 +22,7 @@ const PROBE_EVERY_MS = 3600_000;
  * These HTTP statuses mean that the access key lacks the permission, the version is locked, or the provider does not
  * support the request.
  */
-const REFUSED = [400, 403, 405, 501];
+const REFUSAL_STATUSES = [400, 403, 405, 501];
 
 export function bucketObjects(
   { bucket: Bucket, prefix, ...access }: Bucket,
@@ -71,7 +71,7 @@ export function bucketObjects(
       keepsVersions = false;
     } catch (error) {
       const status = error instanceof S3ServiceException && error.$metadata.httpStatusCode;
-      if (!REFUSED.includes(status || 0)) throw error;
+      if (!REFUSAL_STATUSES.includes(status || 0)) throw error;
       // While versioning is suspended, the delete marker has the id 'null' and replaces the object.
       keepsVersions = VersionId !== 'null';
     }

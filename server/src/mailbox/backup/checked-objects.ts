@@ -7,7 +7,7 @@ import { isIntact } from './notes.ts';
 import { isUnreadable, type Objects } from './objects.ts';
 
 /** A damaged object is reported to the operator only for this long. If nobody has replaced it by then, nobody will. */
-const REPORTED_MS = 7 * 24 * 3600_000;
+const REPORT_DAMAGE_FOR_MS = 7 * 24 * 3600_000;
 
 export interface Damage {
   readonly isMissing: boolean;
@@ -62,7 +62,7 @@ export class CheckedObjects implements Objects {
   trackLoss(name: string, isMissing = true): void {
     const { damage, nowMs, onDamage } = this.#deps;
     if (damage.has(name)) return;
-    damage.set(name, { isMissing, reportedUntilMs: nowMs() + REPORTED_MS });
+    damage.set(name, { isMissing, reportedUntilMs: nowMs() + REPORT_DAMAGE_FOR_MS });
     onDamage();
   }
 

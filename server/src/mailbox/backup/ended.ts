@@ -22,10 +22,10 @@ const ASK_TIMEOUT_MS = 10_000;
 /** The retry is quick, because people are waiting for their backups after a restore. */
 const RETRY_AFTER_MS = 5_000;
 
-const REFUSED =
+const WRONG_SECRET_WARNING =
   'the backups of deleted accounts and deserted pools are not erased: give the mailbox the secret of the nodes with --cluster-secret-file';
 
-class Refused extends Error {}
+class SecretRefused extends Error {}
 
 interface Options {
   readonly nodes: readonly string[];
@@ -77,10 +77,10 @@ export function watchEndedPools(backups: Backups, options: Options): () => void 
     // is logged where it happens.
     const pauseMs = await askSome().catch((err) => {
       log.debug({ err }, 'ended backups are looked for later');
-      if (!(err instanceof AggregateError && err.errors.some((it) => it instanceof Refused)))
+      if (!(err instanceof AggregateError && err.errors.some((it) => it instanceof SecretRefused)))
         return RETRY_AFTER_MS;
       if (nowMs() >= warnAtMs) {
-        log.warn({}, REFUSED);
+        log.warn({}, WRONG_SECRET_WARNING);
         warnAtMs = nowMs() + ROUND_EVERY_MS;
       }
       return ASK_EVERY_MS;
@@ -108,7 +108,7 @@ function askNodes({ nodes, secret }: Options, ids: readonly Bytes[], stopped: Ab
       signal: AbortSignal.any([stopped, AbortSignal.timeout(ASK_TIMEOUT_MS)]),
     });
     const body = await readShortBody(answer, ENDED_BYTES_MAX);
-    if (answer.status === 403) throw new Refused(node);
+    if (answer.status === 403) throw new SecretRefused(node);
     const read = body && decodeKnownFields(body, endedSchema, ENDED_BYTES_MAX);
     if (!answer.ok || !read?.ok) throw new Error(`${node} has answered with ${answer.status}`);
     return new Set(read.value.ids.map(hex));

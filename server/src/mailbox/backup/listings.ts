@@ -43,7 +43,7 @@ export class Listings {
   /** This is the time of the newest change that was dropped from `#changes` for an erased stream. */
   #forgottenAt = 0;
   /** This checksum covers the listed items. */
-  #sum = 0;
+  #checksum = 0;
 
   constructor(incarnation: number, streams: ReadonlyMap<string, Stream>) {
     this.#incarnation = incarnation;
@@ -70,7 +70,7 @@ export class Listings {
   setListed(item: Item, isListed: boolean): void {
     if (item.isListed === isListed) return;
     item.isListed = isListed;
-    this.#sum = updatedChecksum(this.#sum, item, isListed ? 1 : -1);
+    this.#checksum = updatedChecksum(this.#checksum, item, isListed ? 1 : -1);
     this.onChanged(item.stream, item.deletion ?? item.order);
   }
 
@@ -94,10 +94,12 @@ export class Listings {
     const cursor = decode(request.cursor);
     const isReloaded = cursor !== undefined && cursor[0] !== this.#incarnation;
     const goesOn =
-      cursor && this.#remembers(cursor) && (!isReloaded || cursor[3] === this.#sumAt(cursor[1]));
+      cursor &&
+      this.#hasChangesSinceCursor(cursor) &&
+      (!isReloaded || cursor[3] === this.#checksumAt(cursor[1]));
     const [, after, goneAfter] = goesOn ? cursor : [0, 0, this.#clock];
     const streams: Listing['streams'][number][] = [];
-    let next: Cursor = [this.#incarnation, this.#clock, this.#clock, this.#sum];
+    let next: Cursor = [this.#incarnation, this.#clock, this.#clock, this.#checksum];
     let ranges = 0;
     for (const stream of this.#changedAfter(after).filter(isAsked)) {
       if (ranges >= BACKUP_PAGE_RANGES) {
@@ -116,7 +118,7 @@ export class Listings {
     };
   }
 
-  #remembers([, after, goneAfter]: Cursor): boolean {
+  #hasChangesSinceCursor([, after, goneAfter]: Cursor): boolean {
     return Math.max(after, goneAfter) >= this.#forgottenAt;
   }
 
@@ -124,7 +126,7 @@ export class Listings {
    * Recomputes the checksum of the listing as it was at time `at`. The result differs from the checksum in a cursor of
    * that time if items have been lost, restored, hidden or erased since.
    */
-  #sumAt(at: number): number {
+  #checksumAt(at: number): number {
     let sum = 0;
     for (const { items } of this.#streams.values())
       for (const item of items)

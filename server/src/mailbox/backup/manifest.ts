@@ -12,12 +12,12 @@ const LINE = /^([+-])([\w-]{16})$/gm;
 
 export class Manifest {
   readonly #path: string;
-  readonly #draft: string;
+  readonly #temporaryPath: string;
 
   /** `writer` keeps the temporary files of several processes apart. */
   constructor(copy: string, writer = '') {
     this.#path = join(copy, 'manifest');
-    this.#draft = join(copy, `${writer}manifest.tmp`);
+    this.#temporaryPath = join(copy, `${writer}manifest.tmp`);
   }
 
   static entryOf(name: string): string {
@@ -47,7 +47,7 @@ export class Manifest {
   async replace(entries: Iterable<string>): Promise<void> {
     await mkdir(dirname(this.#path), { mode: 0o700 }).catch(ignoreCodes('EEXIST'));
     const lines = Array.from(entries, (entry) => `+${entry}`);
-    await writeFile(this.#draft, lines.join('\n'), { mode: 0o600, flush: true });
-    await rename(this.#draft, this.#path);
+    await writeFile(this.#temporaryPath, lines.join('\n'), { mode: 0o600, flush: true });
+    await rename(this.#temporaryPath, this.#path);
   }
 }

@@ -53,7 +53,7 @@ export class Mirror {
   /** The callback is called for an object that only the copy has. */
   onSurplus: ((name: string) => Promise<'erased' | undefined>) | undefined;
   readonly #options: Options;
-  readonly #place: string;
+  readonly #storeDir: string;
   readonly #folder: string;
   readonly #store: Objects;
   readonly #copy: DirectoryObjects;
@@ -64,7 +64,7 @@ export class Mirror {
   /** This file names the deleted objects that may still be in the copy, so that a restart does not forget them. */
   readonly #erasuresFile: string;
   /** The names of these deleted objects could not be appended to `#erasuresFile`, for example on a full disk. */
-  readonly #unwritten = new Set<string>();
+  readonly #unrecordedErasures = new Set<string>();
   /** The store is still erasing these objects. */
   readonly #erasing = new Set<string>();
   /** The store has finished erasing these objects since the latest update began. */
@@ -90,7 +90,7 @@ export class Mirror {
 
   private constructor(place: string, folder: string, options: Options) {
     this.#options = options;
-    this.#place = place;
+    this.#storeDir = place;
     this.#folder = folder;
     this.#store = new DirectoryObjects(place);
     // The mailboxes of several machines may share the folder.
@@ -264,9 +264,9 @@ export class Mirror {
     };
     if (existsSync(taken)) await eraseTaken();
     if (existsSync(this.#erasuresFile)) await rename(this.#erasuresFile, taken).then(eraseTaken);
-    for (const name of [...this.#unwritten]) {
+    for (const name of [...this.#unrecordedErasures]) {
       await this.#eraseOne(name);
-      this.#unwritten.delete(name);
+      this.#unrecordedErasures.delete(name);
     }
   }
 
@@ -284,7 +284,7 @@ export class Mirror {
       appendFileSync(this.#erasuresFile, `\n${name}`, { mode: 0o600 });
     } catch {
       // Erasing must work on a full disk, so the erasure is kept in memory instead.
-      this.#unwritten.add(name);
+      this.#unrecordedErasures.add(name);
     }
   }
 
@@ -295,7 +295,7 @@ export class Mirror {
   }
 
   #isStored(name: string): boolean {
-    return existsSync(join(this.#place, name));
+    return existsSync(join(this.#storeDir, name));
   }
 
   #sizeOf(name: string): Promise<number | undefined> {

@@ -31,7 +31,7 @@ export type Facts = Readonly<Record<(typeof FACTS)[number], number>>;
 const POOL = /^v1\/([\da-f]{64})\/(.*)$/;
 const ITEM =
   /^(key|records|file|person|values)\/([\da-f]{64})(?:-([\da-f]{64}))?\/([\da-f/]{2,321})\/(\d{1,16}(?:-\d{1,16}){5})$/;
-const NOTE = /^(state|deleted)\/(\d{1,16})(?:-(\d{1,10}))?$/;
+const METADATA_OBJECT = /^(state|deleted)\/(\d{1,16})(?:-(\d{1,10}))?$/;
 
 export function itemName({ kind, account, reader, name }: StreamName, facts: Facts): string {
   // A long stream name is split in two, because a directory name has at most 255 bytes.
@@ -41,14 +41,14 @@ export function itemName({ kind, account, reader, name }: StreamName, facts: Fac
 }
 
 /** The `state` and `deleted` objects that version 0.5.0 stored have no checksum. */
-export function noteName(note: string, order: number, crc: number | undefined): string {
+export function metadataObjectName(note: string, order: number, crc: number | undefined): string {
   return `${note}/${order}${crc === undefined ? '' : `-${crc}`}`;
 }
 
 /** Returns undefined for a name that this version does not recognise. */
 export function parseName(whole: string) {
   const [, pool = '', rest = ''] = POOL.exec(whole) ?? [];
-  const [, note, order, crc] = NOTE.exec(rest) ?? [];
+  const [, note, order, crc] = METADATA_OBJECT.exec(rest) ?? [];
   if (note !== undefined)
     return { pool, note, order: Number(order), crc: crc === undefined ? crc : Number(crc) };
   const [, kind, account = '', reader, name = '', numbers = ''] = ITEM.exec(rest) ?? [];

@@ -32,12 +32,15 @@ export class DirectoryObjects implements Objects {
   readonly #changes = new ConcurrencyLimit(CHANGES_AT_ONCE_MAX);
   readonly #reads = new ConcurrencyLimit(READS_AT_ONCE_MAX);
   /** All writes reuse these few temporary file names, so that files left by a crash are overwritten. */
-  readonly #drafts: string[];
+  readonly #temporaryNames: string[];
 
   /** `writer` keeps the temporary files of several processes apart. */
   constructor(dir: string, writer = '') {
     this.#dir = resolve(dir);
-    this.#drafts = Array.from({ length: CHANGES_AT_ONCE_MAX }, (_, at) => `${writer}${at}.tmp`);
+    this.#temporaryNames = Array.from(
+      { length: CHANGES_AT_ONCE_MAX },
+      (_, at) => `${writer}${at}.tmp`,
+    );
   }
 
   async *list(prefix: string): AsyncIterable<string> {
@@ -58,14 +61,15 @@ export class DirectoryObjects implements Objects {
 
   put(name: string, data: Uint8Array): Promise<void> {
     return this.#changes.run(async () => {
-      const [path, draft = ''] = [join(this.#dir, name), this.#drafts.pop()];
+      const [path, draft = ''] = [join(this.#dir, name), this.#temporaryNames.pop()];
       try {
         const isNew = await mkdir(dirname(path), { recursive: true, mode: 0o700 });
         await writeFile(join(this.#dir, draft), data, { mode: 0o600, flush: true });
         await rename(join(this.#dir, draft), path);
-        for (const dir of isNew ? this.#above(name) : [dirname(path)]) await syncDirectory(dir);
+        for (const dir of isNew ? this.#parentDirectories(name) : [dirname(path)])
+          await syncDirectory(dir);
       } finally {
-        this.#drafts.push(draft);
+        this.#temporaryNames.push(draft);
       }
     });
   }
@@ -74,7 +78,7 @@ export class DirectoryObjects implements Objects {
   remove(name: string): Promise<void> {
     return this.#changes.run(async () => {
       await rm(join(this.#dir, name), { force: true });
-      for (const dir of this.#above(name).slice(0, -2))
+      for (const dir of this.#parentDirectories(name).slice(0, -2))
         await rmdir(dir).catch(ignoreCodes('ENOENT', 'ENOTEMPTY', 'EEXIST'));
     });
   }
@@ -97,7 +101,7 @@ export class DirectoryObjects implements Objects {
   }
 
   /** Returns the directories that lead to an object, the deepest first. */
-  #above(name: string): readonly string[] {
+  #parentDirectories(name: string): readonly string[] {
     const parts = name.split('/');
     return parts.map((_, at) => join(this.#dir, ...parts.slice(0, at))).reverse();
   }

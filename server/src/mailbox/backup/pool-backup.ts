@@ -17,7 +17,7 @@ import {
   DELETED_AT_ONCE_MAX,
   type Facts,
   itemName,
-  noteName,
+  metadataObjectName,
   OBJECT_BYTES_MAX,
   type parseName,
   ROOT,
@@ -27,9 +27,9 @@ import { deletedSchema, type State, stateSchema } from './notes.ts';
 import type { Objects } from './objects.ts';
 import {
   type Charge,
-  countsDeleted,
-  countsLimit,
   DELETED_PERSON_ITEMS_MAX,
+  includesDeletedItems,
+  isPoolLimitCharge,
   SHARES,
   type Usage,
 } from './usage.ts';
@@ -51,7 +51,7 @@ const UNCONFIRMED_KEPT_MS = 120_000;
  * [BKP-18] The backup of an ended pool reports this value as its on/off switch. The `setting` is not a valid record,
  * so a device cannot mistake it for an owner's decision.
  */
-const ENDED = { v: 1, on: 0, setting: Uint8Array.of(0) } as const;
+const ENDED_SWITCH = { v: 1, on: 0, setting: Uint8Array.of(0) } as const;
 
 export class PoolBackup {
   readonly #deps: PoolDeps;
@@ -83,7 +83,7 @@ export class PoolBackup {
     else
       (note === 'state' ? this.#states : this.#deletions).set(
         order,
-        this.#path(noteName(note, order, crc)),
+        this.#path(metadataObjectName(note, order, crc)),
       );
   }
 
@@ -93,7 +93,7 @@ export class PoolBackup {
     if (newest) this.#state = (await this.#decode(newest, stateSchema)) ?? {};
     // Version 0.5.0 recorded the end of a pool by overwriting the owner's switch.
     const { switch: switched, ...others } = this.#state;
-    if (switched?.on === 0 && hex(switched.setting) === hex(ENDED.setting))
+    if (switched?.on === 0 && hex(switched.setting) === hex(ENDED_SWITCH.setting))
       this.#state = { ...others, ended: 1 };
     const deletable = this.#deletions.size > 0 ? this.#items() : [].values();
     const byOrder = new Map(deletable.map((item) => [item.order, item]));
@@ -146,7 +146,7 @@ export class PoolBackup {
   get ending(): 'open' | 'ended' | 'due' | undefined {
     if (this.#state.ended !== 1) return this.#state.switch?.on === 0 ? undefined : 'open';
     if (this.#isEndConfirmed) return undefined;
-    return this.#isFinal(this.#stateOrder) && this.#streams.size > 0 ? 'due' : 'ended';
+    return this.#isOlderThan(this.#stateOrder) && this.#streams.size > 0 ? 'due' : 'ended';
   }
 
   /**
@@ -216,7 +216,14 @@ export class PoolBackup {
     if (this.#switch?.on === 0) throw new Refusal('off');
     const rows = items.map(({ kind, name, reader, from, to, data, writtenMs = 0 }) => ({
       stream: { kind, account, name: hex(name), reader: reader && hex(reader) },
-      facts: { from, to, writtenMs, bytes: data.length, order: this.#next(), crc: crc32(data) },
+      facts: {
+        from,
+        to,
+        writtenMs,
+        bytes: data.length,
+        order: this.#nextOrder(),
+        crc: crc32(data),
+      },
       data,
     }));
     const reserved = this.#reserve(rows);
@@ -254,9 +261,9 @@ export class PoolBackup {
     usage.add(charges, 1);
     // A device deletes content by replacing an item, so replacing must work in a full backup too.
     const fit = (some: readonly Charge[]) =>
-      usage.fit(some, share) && usage.fit(some.filter(countsDeleted), 1);
+      usage.fit(some, share) && usage.fit(some.filter(includesDeletedItems), 1);
     if (fit(charges)) return charges;
-    const isAtLimit = !fit(charges.filter(countsLimit));
+    const isAtLimit = !fit(charges.filter(isPoolLimitCharge));
     usage.add(charges, -1);
     throw new Refusal(isAtLimit ? 'atLimit' : 'full');
   }
@@ -273,7 +280,7 @@ export class PoolBackup {
     );
     for (let at = 0; at < kept.length; at += DELETED_AT_ONCE_MAX) {
       const some = kept.slice(at, at + DELETED_AT_ONCE_MAX);
-      const [deletion, orders] = [this.#next(), some.map(({ order }) => order)];
+      const [deletion, orders] = [this.#nextOrder(), some.map(({ order }) => order)];
       this.#deletions.set(deletion, await this.#putMetadataObject('deleted', deletion, orders));
       this.#setDeletion(some, deletion);
     }
@@ -299,7 +306,7 @@ export class PoolBackup {
     // If an owner can still set the switch, the pool has not ended.
     const revived: State = changed.switch && this.#state.ended ? { ended: 0 } : {};
     const state = structuredClone({ ...this.#state, ...revived, ...changed });
-    const order = this.#next();
+    const order = this.#nextOrder();
     this.#states.set(order, await this.#putMetadataObject('state', order, state));
     [this.#state, this.#stateOrder, this.#isEndConfirmed] = [state, order, false];
     this.#relistAll();
@@ -310,11 +317,11 @@ export class PoolBackup {
   /** Erases one batch of the items that can no longer be restored. Resolves with whether more items are due. */
   async sweep(): Promise<boolean> {
     this.#applyLimit();
-    const hasStood = this.#isFinal(this.#stateOrder) && this.ending !== 'due';
+    const hasStood = this.#isOlderThan(this.#stateOrder) && this.ending !== 'due';
     const isDue = (it: Item) =>
-      this.#isFinal(it.deletion) ||
+      this.#isOlderThan(it.deletion) ||
       (hasStood && this.#isHidden(it)) ||
-      (it.fault === 'unconfirmed' && this.#isFinal(it.order, UNCONFIRMED_KEPT_MS));
+      (it.fault === 'unconfirmed' && this.#isOlderThan(it.order, UNCONFIRMED_KEPT_MS));
     const due = this.#items()
       .filter(isDue)
       .take(ERASED_AT_ONCE_MAX + 1)
@@ -322,16 +329,16 @@ export class PoolBackup {
     await this.#erase(due.slice(0, ERASED_AT_ONCE_MAX));
     if (due.length > ERASED_AT_ONCE_MAX) return true;
     for (const [deletion, name] of this.#deletions)
-      if (this.#isFinal(deletion))
+      if (this.#isOlderThan(deletion))
         await this.#removeMetadataObject(this.#deletions, deletion, name);
     return false;
   }
 
   get #switch(): State['switch'] {
-    return this.#state.ended === 1 ? ENDED : this.#state.switch;
+    return this.#state.ended === 1 ? ENDED_SWITCH : this.#state.switch;
   }
 
-  #isFinal(order = Infinity, afterMs = BACKUP_UNDO_MS): boolean {
+  #isOlderThan(order = Infinity, afterMs = BACKUP_UNDO_MS): boolean {
     return order / 1000 <= this.#deps.nowMs() - afterMs;
   }
 
@@ -342,7 +349,7 @@ export class PoolBackup {
     content: State | readonly number[],
   ): Promise<string> {
     const data = encodeCbor(content);
-    const name = this.#path(noteName(note, order, crc32(data)));
+    const name = this.#path(metadataObjectName(note, order, crc32(data)));
     await this.#deps.objects.put(name, data);
     return name;
   }
@@ -451,7 +458,7 @@ export class PoolBackup {
     return read?.ok ? read.value : undefined;
   }
 
-  #next(): number {
+  #nextOrder(): number {
     this.#order = Math.max(this.#order + 1, Math.floor(this.#deps.nowMs()) * 1000);
     return this.#order;
   }

@@ -24,7 +24,7 @@ const MEND_EVERY_MS = 3600_000;
  * A repair waits this long for further damaged objects to be found. They often come in groups, and each repair may
  * start a comparison with the other mailboxes, which lists all objects.
  */
-const GATHER_MS = 200;
+const REPAIR_DELAY_MS = 200;
 
 interface Saved {
   /** This field names the last pool that the current round has finished. */
@@ -98,7 +98,7 @@ export class Scrub {
       this.#run('save', async () => this.#save()),
       this.#run('probe', () => this.#probe()),
       mayMend && this.#run('mend', () => this.#mend()),
-      isDue && this.#run('round', () => this.#round()),
+      isDue && this.#run('round', () => this.#checkAllPools()),
     ]);
   }
 
@@ -129,7 +129,7 @@ export class Scrub {
   async #mend(): Promise<void> {
     const { checked, mend, compareAgain, log } = this.#deps;
     do {
-      await sleep(GATHER_MS, undefined, { signal: this.#closed.signal });
+      await sleep(REPAIR_DELAY_MS, undefined, { signal: this.#closed.signal });
       this.#mendAtMs = performance.now() + MEND_EVERY_MS;
       const found = checked.reported().length;
       if (found > 0) log.warn({ objects: found }, 'objects of backups are missing or damaged');
@@ -144,7 +144,7 @@ export class Scrub {
     } while (this.#mendAtMs === 0);
   }
 
-  async #round(): Promise<void> {
+  async #checkAllPools(): Promise<void> {
     const { directory, checked, pools, findLosses, compareAgain, nowMs, log } = this.#deps;
     this.#roundAtMs = performance.now() + PROBE_EVERY_MS;
     const all = new Set([...pools(), ...((await directory?.folders(ROOT)) ?? [])]);

@@ -31,12 +31,12 @@ type BackupQuotas = Readonly<Record<'quotaBytes' | 'poolBytes' | 'accountBytes',
 
 export type Charge = readonly [counter: string, amount: number, max: number];
 
-export function countsDeleted([counter]: Charge): boolean {
+export function includesDeletedItems([counter]: Charge): boolean {
   return counter.startsWith('stored ');
 }
 
 /** Returns whether the charge's maximum is one of POOL_LIMITS, which no operator can raise. */
-export function countsLimit([counter]: Charge): boolean {
+export function isPoolLimitCharge([counter]: Charge): boolean {
   return /^(stored )?(items|files|streams) /.test(counter);
 }
 
@@ -93,7 +93,7 @@ export class Usage {
       0,
     );
     const remaining = charges
-      .filter((it) => !countsLimit(it))
+      .filter((it) => !isPoolLimitCharge(it))
       .map(([counter, , max]) => FOLDERS_SHARE * max - (this.#counters.get(counter) ?? 0));
     return Math.max(0, Math.floor(Math.min(...remaining)));
   }

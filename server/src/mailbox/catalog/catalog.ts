@@ -45,18 +45,18 @@ export class Catalog {
   readonly namespaces = new Map<string, Namespace>();
   readonly #quotas: Quotas;
   readonly #newId: () => number;
-  readonly #cursorOfNothing: Cursor;
+  readonly #emptyNamespaceCursor: Cursor;
 
   constructor(quotas: Quotas, newId: () => number) {
     this.#quotas = quotas;
     this.#newId = newId;
-    this.#cursorOfNothing = [newId(), 0];
+    this.#emptyNamespaceCursor = [newId(), 0];
   }
 
   cursor(pool: string): Cursor {
     const namespace = this.namespaces.get(pool);
     return namespace === undefined
-      ? this.#cursorOfNothing
+      ? this.#emptyNamespaceCursor
       : [namespace.incarnation, namespace.changes];
   }
 
@@ -67,7 +67,7 @@ export class Catalog {
       changes < namespace.goneAt ||
       changes > namespace.changes;
     const streams = [...(namespace?.streams.values() ?? [])].filter(
-      (stream) => (isWhole || stream.changedAt > changes) && existsFor(viewer, stream),
+      (stream) => (isWhole || stream.changedAt > changes) && isVisibleTo(viewer, stream),
     );
     return { cursor: this.cursor(pool), isWhole, streams, switch: namespace?.switch };
   }
@@ -75,7 +75,7 @@ export class Catalog {
   /** Yields the items that overlap a slice, in ascending order. */
   *find(pool: string, viewer: string, slice: Slice): Generator<Item> {
     const stream = this.namespaces.get(pool)?.streams.get(streamKey(slice));
-    if (stream === undefined || !existsFor(viewer, stream) || slice.to <= slice.from) return;
+    if (stream === undefined || !isVisibleTo(viewer, stream) || slice.to <= slice.from) return;
     for (const item of beginningIn(stream, [slice.from - MAILBOX_ITEM_SPAN_MAX, slice.to])) {
       if (item.to > slice.from) yield item;
     }
@@ -100,7 +100,7 @@ export class Catalog {
   /** Returns whether the slice is non-empty and the viewer may see its stream. */
   isOpenTo(pool: string, viewer: string, slice: Slice): boolean {
     const stream = this.namespaces.get(pool)?.streams.get(streamKey(slice));
-    return slice.from < slice.to && (stream === undefined || existsFor(viewer, stream));
+    return slice.from < slice.to && (stream === undefined || isVisibleTo(viewer, stream));
   }
 
   /** All rows must belong to the given pool and account. */
@@ -247,7 +247,7 @@ export function rangesOf(stream: Stream): readonly Range[] {
   return stream.ranges;
 }
 
-function existsFor(viewer: string, { reader, account }: Stream): boolean {
+function isVisibleTo(viewer: string, { reader, account }: Stream): boolean {
   return reader === undefined || viewer === reader || viewer === account;
 }
 

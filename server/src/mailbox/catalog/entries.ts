@@ -71,7 +71,7 @@ export interface Namespace extends Scope {
 export type Measure = 'bytes' | 'items' | 'streams';
 export type Amounts = Record<Measure, number>;
 
-export interface Holding extends Amounts {
+export interface AccountUsage extends Amounts {
   /** The items are in eviction order: files, then records and statuses, then keys. Each set has the oldest first. */
   readonly ranks: readonly [Set<Item>, Set<Item>, Set<Item>];
 }
@@ -79,13 +79,13 @@ export interface Holding extends Amounts {
 /** A scope is the whole mailbox or one namespace, with what each account stores there. */
 export interface Scope {
   readonly total: Amounts;
-  readonly holdings: Map<string, Holding>;
+  readonly holdings: Map<string, AccountUsage>;
 }
 
 export const ID_END = 2 ** 52;
 /** An item costs this much disk space beyond its own bytes, for its database rows or for the rest of its file's last page. */
 const OVERHEAD_BYTES = { key: 512, status: 512, records: 512, file: 4096 } as const;
-const RANK = { file: 0, records: 1, status: 1, key: 2 } as const;
+const EVICTION_RANK = { file: 0, records: 1, status: 1, key: 2 } as const;
 
 export const noAmounts = (): Amounts => ({ bytes: 0, items: 0, streams: 0 });
 
@@ -103,7 +103,7 @@ export function streamKey({ account, kind, name }: StreamName): string {
  */
 export function count(scope: Scope, item: Item, sign: 1 | -1, isOnly: boolean): void {
   const { account, kind } = item.stream;
-  const holding: Holding = scope.holdings.get(account) ?? {
+  const holding: AccountUsage = scope.holdings.get(account) ?? {
     ...noAmounts(),
     ranks: [new Set(), new Set(), new Set()],
   };
@@ -112,8 +112,8 @@ export function count(scope: Scope, item: Item, sign: 1 | -1, isOnly: boolean): 
     amounts.items += sign;
     if (isOnly) amounts.streams += sign;
   }
-  if (sign === 1) holding.ranks[RANK[kind]].add(item);
-  else holding.ranks[RANK[kind]].delete(item);
+  if (sign === 1) holding.ranks[EVICTION_RANK[kind]].add(item);
+  else holding.ranks[EVICTION_RANK[kind]].delete(item);
   if (holding.items === 0) scope.holdings.delete(account);
   else scope.holdings.set(account, holding);
 }

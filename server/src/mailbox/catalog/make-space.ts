@@ -69,7 +69,7 @@ class Plan {
       if (stream === undefined) this.#change(namespace, account, { ...noAmounts(), streams: 1 });
       else this.#growing.add(stream);
     }
-    for (const item of replaced) this.#countOut(item);
+    for (const item of replaced) this.#subtractItem(item);
   }
 
   shrinkAccount(bytesMax: number): boolean {
@@ -132,10 +132,10 @@ class Plan {
 
   #evict(item: Item): void {
     this.evicted.add(item);
-    this.#countOut(item);
+    this.#subtractItem(item);
   }
 
-  #countOut({ stream, bytes }: Item): void {
+  #subtractItem({ stream, bytes }: Item): void {
     const change = { bytes: -costOf(stream.kind, bytes), items: -1, streams: 0 };
     this.#change(stream.namespace, stream.account, change);
   }

@@ -30,7 +30,7 @@ export class BackupCopy {
   hasSurplus: boolean | undefined;
   readonly #deps: Deps;
   /** The active mailbox must still reload the indexes of these pools, because this standby has sent it changes. */
-  readonly #given = new Set<string>();
+  readonly #poolsToReload = new Set<string>();
   #isFull = false;
 
   constructor(deps: Deps) {
@@ -49,10 +49,10 @@ export class BackupCopy {
     for (const pool of pools.values().filter((it) => /^[\da-f]{64}$/.test(it))) {
       const theirs = new Set(jsonOf<string[]>(await this.#ask(`pools/${pool}`)));
       const ours = new Set(await Array.fromAsync(objects.list(`${ROOT}${pool}/`)));
-      const { erased, others: missing } = await this.#byErasure(theirs.difference(ours));
-      const surplus = await this.#byErasure(ours.difference(theirs));
+      const { erased, others: missing } = await this.#splitOffErased(theirs.difference(ours));
+      const surplus = await this.#splitOffErased(ours.difference(theirs));
       for (const name of surplus.erased.filter(isFile)) await objects.remove(name);
-      if (!(await this.#sendToActive(pool, await this.#keep(surplus.others), erased)))
+      if (!(await this.#sendToActive(pool, await this.#setAsideIfOutdated(surplus.others), erased)))
         hasSurplus = true;
       await progress(theirs.size - missing.length);
       for (let at = 0; at < missing.length && !this.#isFull; at += FETCHED_AT_ONCE) {
@@ -80,7 +80,7 @@ export class BackupCopy {
     await Promise.all(writes);
   }
 
-  async #byErasure(names: Iterable<string>) {
+  async #splitOffErased(names: Iterable<string>) {
     const { replica, clock } = this.#deps;
     const [erased, others]: [string[], string[]] = [[], []];
     for (const name of names)
@@ -93,7 +93,7 @@ export class BackupCopy {
    * Resolves with the objects to upload, given those that only this standby has. A standby that was offline for longer
    * than tombstones last moves them to SET_ASIDE instead, because they may have been erased on purpose.
    */
-  async #keep(others: readonly string[]): Promise<readonly string[]> {
+  async #setAsideIfOutdated(others: readonly string[]): Promise<readonly string[]> {
     const { objects, log, isOutdated } = this.#deps;
     if (others.length === 0 || !isOutdated()) return others;
     log.warn({ objects: others.length, folder: SET_ASIDE }, 'old objects are set aside');
@@ -111,8 +111,8 @@ export class BackupCopy {
     erased: readonly string[],
   ): Promise<boolean> {
     const { transport, log } = this.#deps;
-    if (names.length + erased.length === 0 && !this.#given.has(pool)) return true;
-    this.#given.add(pool);
+    if (names.length + erased.length === 0 && !this.#poolsToReload.has(pool)) return true;
+    this.#poolsToReload.add(pool);
     let isTaken = false;
     try {
       isTaken = await this.#upload(names);
@@ -125,7 +125,7 @@ export class BackupCopy {
       [isTaken, this.hasSurplus] = [false, true];
     }
     await transport.ask(`pools/${pool}`, TIMEOUT_MS, Uint8Array.of(0));
-    this.#given.delete(pool);
+    this.#poolsToReload.delete(pool);
     return isTaken;
   }
 

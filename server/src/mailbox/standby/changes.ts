@@ -49,7 +49,7 @@ export const followSchema = map(
   /** `isComparing` means that the standby is busy comparing, so the active mailbox must not hold the request open. */
   { session: uint(), page: pageSchema, isComparing: oneOf(1) },
 );
-export type Follow = SchemaType<typeof followSchema>;
+export type FollowRequest = SchemaType<typeof followSchema>;
 
 export const followAnswerSchema = map(
   {

@@ -24,7 +24,7 @@ import { Roster } from './roster.ts';
  */
 const GREETING = encodeNodeMessage({ v: 1, type: 'mailbox' });
 
-type Told = Pick<MailboxMessage, 'beat' | 'choice' | 'holders'>;
+type MailboxState = Pick<MailboxMessage, 'beat' | 'choice' | 'holders'>;
 
 export class MailboxChooser {
   readonly #cluster: Cluster;
@@ -97,15 +97,15 @@ export class MailboxChooser {
     });
   }
 
-  readonly receive = (_node: string, message: Told): void => {
-    if (message.beat || message.choice) this.#hear(message);
+  readonly receive = (_node: string, message: MailboxState): void => {
+    if (message.beat || message.choice) this.#receiveAndDecide(message);
   };
 
   /** Answers a heartbeat. Resolves with undefined if this node is not ready or cannot reach the Raft leader. */
   async answer(beat: Heartbeat): Promise<HeartbeatAnswer | undefined> {
-    this.#hear({ beat });
+    this.#receiveAndDecide({ beat });
     if (beat.id === this.#roster.choice?.id) this.#activeBeat = { beat, heardMs: this.#nowMs() };
-    this.#tell(beat);
+    this.#broadcast(beat);
     // A node that was cut off or paused believes for a while that it is ready, so a Raft read barrier checks that. The
     // barrier follows the forwarded heartbeat, so its success also shows that the leader has that heartbeat.
     if (beat.copy?.needsLeader) {
@@ -146,14 +146,14 @@ export class MailboxChooser {
     return new Set(peers.map(({ node }) => parseAddress(node.peerAddress)?.host));
   }
 
-  #hear({ beat, choice, holders }: Told): void {
+  #receiveAndDecide({ beat, choice, holders }: MailboxState): void {
     this.#roster.learn(choice, holders);
     if (beat) this.#roster.hear(beat, this.#nowMs());
     const isLeader = this.#cluster.isLeader(this.#cluster.groupOf(META));
     const chosen = this.#roster.decide(isLeader, this.#machines, this.#nowMs());
     if (chosen === undefined) return;
     this.#log.info({ address: chosen.address }, 'a mailbox is chosen to be the active one');
-    this.#tell();
+    this.#broadcast();
   }
 
   /**
@@ -165,10 +165,10 @@ export class MailboxChooser {
     for (const { id } of connectedPeers(this.#cluster)) this.#cluster.nodes.send(id, GREETING);
     if (this.#roster.choice === undefined) return;
     const { beat, heardMs = -Infinity } = this.#activeBeat ?? {};
-    this.#tell(this.#nowMs() - heardMs <= 2 * HEARTBEAT_EVERY_MS ? beat : undefined);
+    this.#broadcast(this.#nowMs() - heardMs <= 2 * HEARTBEAT_EVERY_MS ? beat : undefined);
   }
 
-  #tell(beat?: Heartbeat): void {
+  #broadcast(beat?: Heartbeat): void {
     const { choice, holders } = this.#roster;
     const told = { ...(beat && { beat }), ...(choice && { choice }), ...(holders && { holders }) };
     const message = encodeNodeMessage({ v: 1, type: 'mailbox', ...told });

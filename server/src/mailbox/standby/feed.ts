@@ -9,8 +9,8 @@ import {
   bytesOf,
   type Change,
   FOLLOW_WAIT_MS,
-  type Follow,
   type FollowAnswer,
+  type FollowRequest,
 } from './changes.ts';
 import { type Clock, Waiters } from './clock.ts';
 import type { Replica } from './replica.ts';
@@ -20,7 +20,7 @@ const SILENCE_MAX_MS = 4_000;
 /** A standby gets extra time for a large answer, as if its connection had 2 Mbit/s. */
 const SLOW_LINK = { bytesPerMs: 250, maxMs: 12_000 };
 /** After a takeover or a start, answers to devices wait this long for the first standby. */
-const GRACE_MS = 3_000;
+const FIRST_STANDBY_WAIT_MS = 3_000;
 /**
  * Limits the queued changes for a standby that is still catching up, since devices' requests do not wait for such a
  * standby. Beyond the limit its session ends: it keeps what it has received, and starts a new comparison.
@@ -68,7 +68,7 @@ export class Feed {
   readonly #standbys = new Map<string, Standby>();
   readonly #answers: Waiters;
   readonly #requests: Waiters;
-  readonly #graceEndMs: number;
+  readonly #firstStandbyDeadlineMs: number;
   readonly #since: Position;
   #count = 0;
   #reports = 0;
@@ -76,15 +76,15 @@ export class Feed {
    * Counts how often a standby has fallen out of sync. The count starts at 1, which forces a first report to the nodes:
    * they may still believe that the standbys from an earlier period of serving are in sync.
    */
-  #losses = 1;
-  #announcedLosses = 0;
+  #syncLosses = 1;
+  #announcedSyncLosses = 0;
   #isClosed = false;
 
   constructor(deps: FeedDeps) {
     const { clock, replica, expectsStandbys } = deps;
     this.#deps = deps;
     [this.#answers, this.#requests] = [new Waiters(clock), new Waiters(clock)];
-    this.#graceEndMs = clock.nowMs() + (expectsStandbys ? GRACE_MS : 0);
+    this.#firstStandbyDeadlineMs = clock.nowMs() + (expectsStandbys ? FIRST_STANDBY_WAIT_MS : 0);
     this.#since = replica.position;
     replica.listener = this.push;
   }
@@ -95,7 +95,7 @@ export class Feed {
 
   /** Devices get no answer until the nodes know which standbys are no longer in sync. */
   get isAnnounced(): boolean {
-    return this.#announcedLosses === this.#losses;
+    return this.#announcedSyncLosses === this.#syncLosses;
   }
 
   /**
@@ -103,11 +103,12 @@ export class Feed {
    * that heartbeat.
    */
   report() {
-    const [{ inStep }, losses] = [this, this.#losses];
+    const [{ inStep }, losses] = [this, this.#syncLosses];
     if (this.#isClosed) return undefined;
-    if (inStep.length === 0 && this.#deps.clock.nowMs() < this.#graceEndMs) return undefined;
+    if (inStep.length === 0 && this.#deps.clock.nowMs() < this.#firstStandbyDeadlineMs)
+      return undefined;
     const heard = () => {
-      this.#announcedLosses = losses;
+      this.#announcedSyncLosses = losses;
       this.#answers.wake();
     };
     const ids = [this.#deps.id, ...inStep];
@@ -119,7 +120,8 @@ export class Feed {
     for (const standby of this.#standbys.values()) {
       standby.queue.push(change);
       standby.bytes += bytesOf(change);
-      if (standby.wholeAt === undefined && standby.bytes > QUEUE_BYTES_MAX) this.#giveUp(standby);
+      if (standby.wholeAt === undefined && standby.bytes > QUEUE_BYTES_MAX)
+        this.#endSession(standby);
     }
     this.#requests.wake();
   };
@@ -136,7 +138,7 @@ export class Feed {
     while (!this.#isClosed) {
       for (const standby of this.#standbys.values())
         if (owes(standby) && clock.nowMs() - standby.answeredMs > SILENCE_MAX_MS)
-          this.#giveUp(standby);
+          this.#endSession(standby);
       if (this.isAnnounced && !this.#standbys.values().some(owes)) return;
       if (!this.isAnnounced && clock.nowMs() > endMs) break;
       await this.#answers.wait(SILENCE_MAX_MS / 8);
@@ -145,9 +147,12 @@ export class Feed {
   }
 
   /** `whenGone` registers a callback that runs if the standby closes the connection before the answer is sent. */
-  async follow(request: Follow, whenGone: (then: () => void) => void): Promise<FollowAnswer> {
+  async follow(
+    request: FollowRequest,
+    whenGone: (then: () => void) => void,
+  ): Promise<FollowAnswer> {
     const standby = this.#admit(request);
-    whenGone(() => this.#giveUp(standby));
+    whenGone(() => this.#endSession(standby));
     const { clock, replica, count } = this.#deps;
     const wasInStep = isInSync(standby);
     standby.answeredMs = Infinity;
@@ -168,7 +173,7 @@ export class Feed {
     const { mustCompare } = standby;
     standby.mustCompare = false;
     return {
-      changes: [...changes, ...take(standby, clock.nowMs())],
+      changes: [...changes, ...takeQueuedChanges(standby, clock.nowMs())],
       ...{ session: standby.session, position: standby.position, count: count() },
       hasMore: standby.queue.length > 0 ? 1 : 0,
       isInStep: isInSync(standby) ? 1 : 0,
@@ -185,7 +190,7 @@ export class Feed {
     this.#requests.wake();
   }
 
-  #admit({ id, term, position, session, isWhole }: Follow): Standby {
+  #admit({ id, term, position, session, isWhole }: FollowRequest): Standby {
     const own = this.#deps.replica.position;
     if (position.term === own.term && position.index > own.index) this.#deps.isBehind();
     if (this.#isClosed || term !== this.#deps.term) throw new Refusal('noActive');
@@ -193,7 +198,7 @@ export class Feed {
     // A standby whose copy is no longer complete has failed to store the last answer, so its session ends.
     if (known && known.session === session && (isWhole || known.wholeAt === undefined))
       return known;
-    if (known) this.#giveUp(known);
+    if (known) this.#endSession(known);
     if (session !== undefined) throw new Refusal('noActive');
     const standby = {
       ...{ id, session: randomInt(2 ** 47), queue: [], bytes: 0, position: own },
@@ -208,13 +213,13 @@ export class Feed {
     return this.#standbys.get(standby.id) === standby;
   }
 
-  #giveUp(standby: Standby): void {
+  #endSession(standby: Standby): void {
     if (!this.#has(standby)) return;
     this.#standbys.delete(standby.id);
     this.#answers.wake();
     this.#requests.wake();
     if (!isInSync(standby)) return;
-    this.#losses += 1;
+    this.#syncLosses += 1;
     this.#deps.hasUpdates();
   }
 }
@@ -223,7 +228,7 @@ function isInSync({ acknowledged, wholeAt }: Standby): boolean {
   return wholeAt !== undefined && acknowledged >= wholeAt;
 }
 
-function take(standby: Standby, nowMs: number): readonly Change[] {
+function takeQueuedChanges(standby: Standby, nowMs: number): readonly Change[] {
   let [count, bytes] = [0, 0];
   for (const change of standby.queue) {
     if (bytes >= ANSWER_BYTES) break;

@@ -17,11 +17,11 @@ import {
 } from './changes.ts';
 import { type Clock, Waiters } from './clock.ts';
 import { handOver } from './hand-over.ts';
-import { COMPARED, type Replica } from './replica.ts';
+import { COMPARED_KEY_RANGE, type Replica } from './replica.ts';
 import { NoSpace, type Transport, unlessUnknown } from './transport.ts';
 
 const TIMEOUT_MS = FOLLOW_WAIT_MS + 15_000;
-const FULL_PAUSE_MS = 120_000;
+const FULL_DISK_RETRY_MS = 120_000;
 const RETRY_AFTER_MS = 500;
 /** Replication counts as failing only after this long, because after a takeover the new active mailbox first reads its index. */
 const FAILING_AFTER_MS = 8_000;
@@ -59,7 +59,7 @@ export class Follower {
   readonly #backups: BackupCopy | undefined;
   #answer: FollowAnswer | undefined;
   #compared = 0;
-  #failedAt = 0;
+  #progressAtLastFailure = 0;
   #mustCompare = false;
   #hasSurplusMail = false;
   /**
@@ -118,7 +118,7 @@ export class Follower {
         await this.#follow();
       } catch (error) {
         this.#deps.failed();
-        this.#failedAt = this.isWhole ? 0 : this.#compared;
+        this.#progressAtLastFailure = this.isWhole ? 0 : this.#compared;
         hasWarned &&= this.#failingSinceMs !== undefined;
         [this.isWhole, this.isSettled] = [false, false];
         this.#failingSinceMs ??= clock.nowMs();
@@ -147,14 +147,14 @@ export class Follower {
       log.info({}, 'mail and backups are copied');
     }
     this.#failingSinceMs = undefined;
-    const againMs = clock.nowMs() + FULL_PAUSE_MS;
+    const againMs = clock.nowMs() + FULL_DISK_RETRY_MS;
     while (this.isWhole) {
       if (this.hasSurplus && clock.nowMs() > againMs) return;
       while (this.#mustCompare) await this.#compare();
       this.isSettled = (await this.#step()).isInStep === 1;
     }
     log.warn({}, 'the disk has no room for a whole copy of mail and backups');
-    while (clock.nowMs() - (this.#fullSinceMs ?? 0) < FULL_PAUSE_MS) {
+    while (clock.nowMs() - (this.#fullSinceMs ?? 0) < FULL_DISK_RETRY_MS) {
       await this.#drain();
       await this.#pause.wait(RETRY_AFTER_MS * 8);
       if (this.#deps.hasSpace()) return;
@@ -175,7 +175,10 @@ export class Follower {
     const { replica } = this.#deps;
     // Items that only this standby has are kept until the comparison ends: their replacements may be on a later page.
     const surplus: (readonly Uint8Array[])[] = [];
-    for (let from: Uint8Array = COMPARED.from; Buffer.compare(from, COMPARED.to) < 0; ) {
+    for (
+      let from: Uint8Array = COMPARED_KEY_RANGE.from;
+      Buffer.compare(from, COMPARED_KEY_RANGE.to) < 0;
+    ) {
       const { compared } = await this.#step(await replica.page(from));
       if (compared === undefined) throw new Error('the active mailbox has compared nothing');
       surplus.push(compared.surplus);
@@ -206,7 +209,7 @@ export class Follower {
     this.#compared += count;
     await this.#drain();
     // A comparison that gets further than the last failed one is not stuck.
-    if (this.#compared > this.#failedAt) this.#failingSinceMs = undefined;
+    if (this.#compared > this.#progressAtLastFailure) this.#failingSinceMs = undefined;
   }
 
   async #drain(): Promise<FollowAnswer> {
@@ -227,12 +230,12 @@ export class Follower {
     if (!read.ok) throw new Error('the answer of the active mailbox cannot be read');
     this.#answer = read.value;
     if (read.value.compareAgain) this.compareAgain();
-    if (read.value.changes.length > 0) await this.#repeat(read.value);
+    if (read.value.changes.length > 0) await this.#applyChanges(read.value);
     return read.value;
   }
 
   /** New data is stored before anything is removed, because the new data may replace what is removed. */
-  async #repeat({ changes, position }: FollowAnswer): Promise<void> {
+  async #applyChanges({ changes, position }: FollowAnswer): Promise<void> {
     const { replica, objects, reserveSpace } = this.#deps;
     const ofBackups = changes.filter((change) => change.type === 'object');
     if (ofBackups.length > 0 && !objects) throw new Error('this mailbox keeps no backups');

@@ -34,7 +34,7 @@ export const ERASURES_KEPT_MS = 30 * 24 * 3600_000;
  * A standby and the active mailbox compare the keys in this range. The rows with the items' bytes lie outside it,
  * because they are sent together with their items.
  */
-export const COMPARED = { from: rowRange('e').from, to: rowRange('s').to };
+export const COMPARED_KEY_RANGE = { from: rowRange('e').from, to: rowRange('s').to };
 
 export interface Block {
   readonly id: number;
@@ -138,7 +138,11 @@ export class Replica {
     });
   }
 
-  async page(from: Uint8Array, to: Uint8Array = COMPARED.to, max = KEYS_PER_PAGE): Promise<Page> {
+  async page(
+    from: Uint8Array,
+    to: Uint8Array = COMPARED_KEY_RANGE.to,
+    max = KEYS_PER_PAGE,
+  ): Promise<Page> {
     const found = await this.#disk.rows.keys({ from, to }, max + 1);
     const keys = found.slice(0, max).filter((key) => tableOf(key) !== undefined);
     return { from, to: found[max] ?? to, keys };
@@ -203,7 +207,7 @@ export class Replica {
     this.#period = period;
     const end = erasureKey(Math.max(0, period - 1), Buffer.of());
     for (;;) {
-      const { keys } = await this.page(COMPARED.from, end);
+      const { keys } = await this.page(COMPARED_KEY_RANGE.from, end);
       if (keys.length === 0) return;
       await this.commit(keys.map((key) => ({ key, payload: null })));
     }

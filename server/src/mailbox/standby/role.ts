@@ -9,8 +9,8 @@ import {
   HEARTBEAT_EVERY_MS,
   type Heartbeat,
   type HeartbeatAnswer,
-  type Holders,
   heartbeatAnswerSchema,
+  type InSyncMailboxes,
   newerChoice,
 } from '../../node-messages/mailbox-heartbeat.ts';
 import type { MailboxHealth } from '../../observability/service-health.ts';
@@ -33,7 +33,7 @@ const LEASE_MS = 8_000;
 const HOLD_MS = 12_000;
 export const ASK_TIMEOUT_MS = 2_000;
 /** Heartbeats are sent at this shorter interval while no device can be served. */
-const HURRY_MS = 500;
+const FAST_HEARTBEAT_MS = 500;
 const BROKEN_AFTER_MS = 10_000;
 const SAVE_EVERY_MS = 3600_000;
 
@@ -67,9 +67,9 @@ export class Role<L extends Transport> {
   /** The role is undefined until the nodes have answered, and while it changes. A role ends when its store is reopened. */
   #role: { readonly replica: Replica; feed?: Feed; follower?: Follower; transport?: L } | undefined;
   /** This mailbox had this id when it took on the current role. */
-  #followed: string | undefined;
+  #idOfCurrentRole: string | undefined;
   #isReached = false;
-  #isRefused = false;
+  #isActivePortClosed = false;
   #confirmedMs = 0;
   #others: readonly string[] = [];
   #copiedMs: number;
@@ -122,7 +122,7 @@ export class Role<L extends Transport> {
       const { target } = this;
       if (target !== undefined) return target;
       if (clock.nowMs() > endMs || this.#isStopped) throw new Refusal('noActive');
-      await this.#requests.wait(HURRY_MS / 2);
+      await this.#requests.wait(FAST_HEARTBEAT_MS / 2);
     }
   }
 
@@ -163,11 +163,11 @@ export class Role<L extends Transport> {
     if (transport === undefined) return;
     const [asked] = await Promise.allSettled([transport.ask('active', ASK_TIMEOUT_MS)]);
     if (transport !== this.#role?.transport) return;
-    const [wasReached, wasRefused] = [this.#isReached, this.#isRefused];
+    const [wasReached, wasRefused] = [this.#isReached, this.#isActivePortClosed];
     this.#isReached = asked.status === 'fulfilled';
-    this.#isRefused = asked.status === 'rejected' && asked.reason instanceof PortClosed;
+    this.#isActivePortClosed = asked.status === 'rejected' && asked.reason instanceof PortClosed;
     if (this.#isReached && !wasReached) this.#requests.wake();
-    if (this.#isRefused && !wasRefused) this.#beatSoon();
+    if (this.#isActivePortClosed && !wasRefused) this.#beatSoon();
   }
 
   /**
@@ -220,7 +220,8 @@ export class Role<L extends Transport> {
       this.#isDue = false;
       void this.probe();
       await this.#beat().catch(this.#warn);
-      const pauseMs = startMs + (this.#isServed ? HEARTBEAT_EVERY_MS : HURRY_MS) - clock.nowMs();
+      const pauseMs =
+        startMs + (this.#isServed ? HEARTBEAT_EVERY_MS : FAST_HEARTBEAT_MS) - clock.nowMs();
       if (!this.#isDue && !this.#isStopped) await this.#pause.wait(Math.max(0, pauseMs));
     }
   }
@@ -233,7 +234,7 @@ export class Role<L extends Transport> {
     this.#others = answer.others;
     if (choice === undefined || id !== this.#file.id) return;
     if (choice.id === id) this.#confirmedMs = sentMs;
-    const isSame = this.#followed === id && this.#role?.replica === keeper.replica;
+    const isSame = this.#idOfCurrentRole === id && this.#role?.replica === keeper.replica;
     if (choice === this.#file.choice && isSame) {
       report?.heard();
       const { copiedMs = -Infinity } = this.#file;
@@ -243,7 +244,7 @@ export class Role<L extends Transport> {
       return;
     }
     // The change of role is not awaited, because loading a large store takes long and the heartbeats must go on.
-    this.#changing ??= this.#follow(choice)
+    this.#changing ??= this.#applyChoice(choice)
       .catch(this.#warn)
       .finally(() => {
         [this.#changing, this.#cannotFollow] = [undefined, !this.hasRole];
@@ -279,7 +280,7 @@ export class Role<L extends Transport> {
    * Sends a heartbeat. While this mailbox's own nodes restart, the other mailboxes forward the heartbeat, so that this
    * mailbox can go on serving.
    */
-  async #send(state: Heartbeat['state'], holders?: Holders): Promise<HeartbeatAnswer> {
+  async #send(state: Heartbeat['state'], holders?: InSyncMailboxes): Promise<HeartbeatAnswer> {
     const { address, keeper, clock, connect } = this.#deps;
     const follower = this.#role?.follower;
     if (this.target && follower?.isWhole !== false) this.#copiedMs = clock.dateMs();
@@ -292,7 +293,7 @@ export class Role<L extends Transport> {
       needsLeader,
       hasSurplus: hasSurplus === undefined ? undefined : Number(hasSurplus),
       isInDoubt: follower?.isInDoubt ? 1 : undefined,
-      isRefused: this.#isRefused ? 1 : undefined,
+      isRefused: this.#isActivePortClosed ? 1 : undefined,
     };
     const beat = encodeCbor({
       ...this.#file,
@@ -314,7 +315,7 @@ export class Role<L extends Transport> {
     return read.value;
   }
 
-  async #follow(choice: Choice): Promise<void> {
+  async #applyChoice(choice: Choice): Promise<void> {
     await this.#leave();
     // A standby that cannot write to its disk still forwards requests. Saving the choice is retried with the next
     // heartbeats.
@@ -324,7 +325,7 @@ export class Role<L extends Transport> {
     } catch (error) {
       if (choice.id === this.#file.id) throw error;
     }
-    this.#followed = this.#file.id;
+    this.#idOfCurrentRole = this.#file.id;
     await (choice.id === this.#file.id ? this.#becomeActive(choice) : this.#standBy(choice));
     this.#requests.wake();
   }
@@ -373,7 +374,7 @@ export class Role<L extends Transport> {
 
   async #leave(): Promise<void> {
     const [{ backups }, { feed, follower } = {}] = [this.#deps, this.#role];
-    [this.#role, this.#isReached, this.#isRefused] = [undefined, false, false];
+    [this.#role, this.#isReached, this.#isActivePortClosed] = [undefined, false, false];
     feed?.close();
     follower?.stop();
     await Promise.all([follower?.ended, backups?.pause()]);

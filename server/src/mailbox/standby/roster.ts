@@ -4,7 +4,7 @@
 import {
   type Choice,
   type Heartbeat,
-  type Holders,
+  type InSyncMailboxes,
   MAILBOXES_MAX,
   NO_POSITION,
   newerChoice,
@@ -20,14 +20,14 @@ const RESTART_MAX_MS = 60_000;
  */
 const POWER_CUT_MS = 10_000;
 /** The leader waits this long before a failover, because it may itself have been paused and have missed heartbeats. */
-const DOUBT_MS = 3_000;
+const FAILOVER_WAIT_MS = 3_000;
 /**
  * The leader waits this long if all standbys find the active mailbox's port closed. A mailbox that still runs reports
  * within this time that it has lost its standbys, which prevents the failover.
  */
-const CLOSED_MS = 400;
+const PORT_CLOSED_WAIT_MS = 400;
 /** A mailbox may be replaced by one whose error is less severe. Errors that no failover cures are not listed. */
-const HINDRANCE: Partial<Record<string, number>> = { noFiles: 1, full: 2, cannotWrite: 2 };
+const ERROR_SEVERITY: Partial<Record<string, number>> = { noFiles: 1, full: 2, cannotWrite: 2 };
 const FORGET_AFTER_MS = 24 * 3600 * 1000;
 
 type Heard = Heartbeat & { readonly heardMs: number; readonly hasSurplus: number | undefined };
@@ -39,7 +39,7 @@ export class Roster {
    * This is the newest report of which mailboxes are in sync. Nodes pass the report on, because a node that has missed
    * it may become the leader.
    */
-  holders: Holders | undefined;
+  holders: InSyncMailboxes | undefined;
   /** The map's keys are the mailboxes' addresses. */
   readonly #heard = new Map<string, Heard>();
   /** These mailboxes had more data than their successor. They stay in the set until they are in sync again. */
@@ -59,7 +59,7 @@ export class Roster {
       this.#heard.set(beat.address, { ...beat, heardMs: nowMs, hasSurplus });
   }
 
-  learn(choice: Choice | undefined, holders?: Holders): void {
+  learn(choice: Choice | undefined, holders?: InSyncMailboxes): void {
     this.choice = newerChoice(this.choice, choice);
     if (holders && (this.holders === undefined || isNewer(holders, this.holders)))
       this.holders = holders;
@@ -122,27 +122,30 @@ export class Roster {
     const [next] = standbys;
     const isRefused = (it: Heard) =>
       it.copy?.isRefused && it.choice?.id === choice?.id && it.heardMs >= (active?.heardMs ?? 0);
-    if (next?.isHolder && standbys.every(isRefused)) return { next, waitMs: CLOSED_MS };
+    if (next?.isHolder && standbys.every(isRefused)) return { next, waitMs: PORT_CLOSED_WAIT_MS };
     if (active?.isRunning) {
-      if (active.address !== choice?.address) return { next: active, waitMs: DOUBT_MS };
+      if (active.address !== choice?.address) return { next: active, waitMs: FAILOVER_WAIT_MS };
       const [fittest] = standbys
-        .filter((it) => it.isHolder && it.state === 'well' && hindranceOf(it) < hindranceOf(active))
-        .sort((a, b) => hindranceOf(a) - hindranceOf(b));
-      return { next: fittest, waitMs: DOUBT_MS };
+        .filter(
+          (it) =>
+            it.isHolder && it.state === 'well' && errorSeverityOf(it) < errorSeverityOf(active),
+        )
+        .sort((a, b) => errorSeverityOf(a) - errorSeverityOf(b));
+      return { next: fittest, waitMs: FAILOVER_WAIT_MS };
     }
     const isNobodyAway = standbys.length >= Math.max(machines, all.length);
     const isBest = choice === undefined || next?.isHolder || isNobodyAway;
     const awayMs =
       this.holders === undefined && active === undefined ? POWER_CUT_MS : RESTART_MAX_MS;
-    return { next, waitMs: isBest ? DOUBT_MS : awayMs };
+    return { next, waitMs: isBest ? FAILOVER_WAIT_MS : awayMs };
   }
 }
 
-function hindranceOf({ trouble: error }: Heard): number {
-  return (error && HINDRANCE[error]) ?? 0;
+function errorSeverityOf({ trouble: error }: Heard): number {
+  return (error && ERROR_SEVERITY[error]) ?? 0;
 }
 
-function isNewer(one: Holders, other: Holders): boolean {
+function isNewer(one: InSyncMailboxes, other: InSyncMailboxes): boolean {
   const [a, b] = [one.since, other.since];
   return (a.term - b.term || a.index - b.index || one.count - other.count) > 0;
 }

@@ -22,13 +22,13 @@ async function anchorKeys({ commands, administration }: GatewayContext, { user, 
   return isAllowed ? entry.keys : undefined;
 }
 
-async function isFull({ commands: { view } }: GatewayContext, user: Ref): Promise<boolean> {
+async function isAtPoolLimit({ commands: { view } }: GatewayContext, user: Ref): Promise<boolean> {
   const { pools } = await view.accountSettings();
   return (await view.poolsOf(user)).length >= pools;
 }
 
 async function availableKeys(context: GatewayContext, device: Device) {
-  return (await isFull(context, device.user)) ? undefined : anchorKeys(context, device);
+  return (await isAtPoolLimit(context, device.user)) ? undefined : anchorKeys(context, device);
 }
 
 export async function handleAnchorOffer(
@@ -38,7 +38,7 @@ export async function handleAnchorOffer(
   if ((await anchorKeys(context, session)) === undefined) {
     return refuse('AUTH_NOT_ADMIN', 'this is no always-on device of an administrator');
   }
-  if (await isFull(context, session.user))
+  if (await isAtPoolLimit(context, session.user))
     return refuse('CHAIN_QUOTA', 'the user is in too many pools');
   if (!session.ended) context.hub.anchors.add(session);
   return { type: 'ok' };

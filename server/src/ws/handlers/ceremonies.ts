@@ -23,7 +23,7 @@ import { tipsOf } from '../../directory/branch-rows.ts';
 import { isCollecting } from '../../directory/grace.ts';
 import { withoutRevoked } from '../../directory/revoked-by-branches.ts';
 import type { Answer, RefusedAnswer, Session } from '../session.ts';
-import { type AuthenticatedDevice, remember } from '../session-state.ts';
+import { type AuthenticatedDevice, withRecentPool } from '../session-state.ts';
 import { chainAnswer } from './chains.ts';
 import type { GatewayContext } from './gateway-context.ts';
 
@@ -53,7 +53,7 @@ export async function handleAuth(
   if (!read.ok) return read;
   const { device: authenticated, isSuspended, changes } = read.value;
   if (isSuspended && (await isStillSuspended(context.commands.view, frame.user)))
-    return suspended(context.commands.view, frame.user);
+    return suspensionRefusal(context.commands.view, frame.user);
   if (session.state.device !== undefined)
     return refuse('AUTH_PROOF', 'the socket is already authenticated');
   if (!session.ended) {
@@ -134,7 +134,7 @@ async function refusalIfInBranch(
 }
 
 /** This refusal goes only to a device, passkey or paper key of the account, so that nobody else learns of the suspension. */
-async function suspended(view: DirectoryView, user: Ref) {
+async function suspensionRefusal(view: DirectoryView, user: Ref) {
   if (await view.isDeleted(user))
     return refuse('AUTH_DELETED', 'the operator has deleted the account');
   return refuse('AUTH_SUSPENDED', 'the operator has suspended the account');
@@ -166,7 +166,7 @@ async function enrolledAnswer(view: DirectoryView, session: Session, user: Ref):
     isStillSuspended(view, user),
     view.page('user', user, 0),
   ]);
-  if (isSuspended) return suspended(view, user);
+  if (isSuspended) return suspensionRefusal(view, user);
   session.state = { ...session.state, enrolled: user };
   return chainAnswer('user', user, 0, page);
 }
@@ -195,7 +195,7 @@ export async function handleProve(
   }
   if (!proved.ok) return proved;
   const { pool } = frame;
-  session.state = { ...session.state, proved: remember(session.state.proved, pool) };
+  session.state = { ...session.state, proved: withRecentPool(session.state.proved, pool) };
   return chainAnswer('pool', pool, 0, await view.page('pool', pool, 0));
 }
 

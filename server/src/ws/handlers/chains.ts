@@ -10,7 +10,7 @@ import { readChain } from '../../commands/read-chain.ts';
 import { graceEndMs, isCollecting } from '../../directory/grace.ts';
 import type { ChainName, ChainPage } from '../../directory/queries.ts';
 import type { Answer, RefusedAnswer, Session } from '../session.ts';
-import { remember, userOf } from '../session-state.ts';
+import { userOf, withRecentPool } from '../session-state.ts';
 import type { GatewayContext } from './gateway-context.ts';
 
 type Frame<T extends ClientFrame['type']> = Extract<ClientFrame, { type: T }>;
@@ -28,7 +28,7 @@ export async function handleStatement(
   if (!appended.ok) return withGraceRetry(commands, frame.ref, appended);
   if (frame.chain === 'pool') {
     commands.view.poolChanged(frame.ref);
-    session.state = { ...session.state, joined: remember(session.state.joined, frame.ref) };
+    session.state = { ...session.state, joined: withRecentPool(session.state.joined, frame.ref) };
   }
   return { type: 'ok', ...appended.value };
 }

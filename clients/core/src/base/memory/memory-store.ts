@@ -9,9 +9,9 @@ export class MemoryStore implements StorePort {
    * Groups the keys by their prefix up to the first slash, so that writing one kind of row does not slow down listing
    * another kind.
    */
-  readonly #kinds = new Map<string, { readonly keys: string[]; isSorted: boolean }>();
+  readonly #keysByKind = new Map<string, { readonly keys: string[]; isSorted: boolean }>();
   /** Counts the keys in `#keysByKind`, or is -1 if that index is out of date. */
-  #count = 0;
+  #indexedKeyCount = 0;
 
   async get(key: string): Promise<Bytes | undefined> {
     return this.getSync(key);
@@ -24,10 +24,10 @@ export class MemoryStore implements StorePort {
   async write(rows: readonly (readonly [string, Bytes | undefined])[]): Promise<void> {
     for (const [key, value] of rows) {
       if (value === undefined) {
-        if (this.rows.delete(key)) this.#count = -1;
+        if (this.rows.delete(key)) this.#indexedKeyCount = -1;
         continue;
       }
-      if (this.#count !== this.rows.size) this.#count = -1;
+      if (this.#indexedKeyCount !== this.rows.size) this.#indexedKeyCount = -1;
       else if (!this.rows.has(key)) this.#addKey(key);
       this.rows.set(key, value.slice());
     }
@@ -59,11 +59,11 @@ export class MemoryStore implements StorePort {
   }
 
   #addKey(key: string): void {
-    const kind = this.#kinds.get(kindOf(key)) ?? { keys: [], isSorted: false };
-    this.#kinds.set(kindOf(key), kind);
+    const kind = this.#keysByKind.get(kindOf(key)) ?? { keys: [], isSorted: false };
+    this.#keysByKind.set(kindOf(key), kind);
     kind.keys.push(key);
     kind.isSorted = false;
-    this.#count++;
+    this.#indexedKeyCount++;
   }
 
   /**
@@ -72,12 +72,12 @@ export class MemoryStore implements StorePort {
    */
   #keys(prefix: string): readonly string[] {
     if (!prefix.includes('/')) return [...this.rows.keys()].sort();
-    if (this.#count !== this.rows.size) {
-      this.#kinds.clear();
-      this.#count = 0;
+    if (this.#indexedKeyCount !== this.rows.size) {
+      this.#keysByKind.clear();
+      this.#indexedKeyCount = 0;
       for (const key of this.rows.keys()) this.#addKey(key);
     }
-    const kind = this.#kinds.get(kindOf(prefix));
+    const kind = this.#keysByKind.get(kindOf(prefix));
     if (kind === undefined) return [];
     if (!kind.isSorted) kind.keys.sort();
     kind.isSorted = true;

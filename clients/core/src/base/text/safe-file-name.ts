@@ -19,13 +19,13 @@ export function safeFileName(name: string): string {
   // A leading dot hides a file, and programs run or read some hidden files. A leading `-` looks like an option.
   const plain = trimDotsAtEnd(visible.trim().replace(/^[.\-~\s]+/u, '_'));
   if (plain === '' || /^_+$/.test(plain)) return 'file';
-  return unreserved(shortened(plain));
+  return escapeReservedName(shortened(plain));
 }
 
 /** Cleans a name inside a received folder. Unlike `safeFileName`, it keeps a leading dot, as in `.git`, or dash. */
 export function portableFileName(name: string): string {
   const visible = name.normalize('NFC').replace(CONTROL, '').replace(SEPARATORS, '_');
-  return unreserved(shortened(trimDotsAtEnd(visible.trim())) || '_');
+  return escapeReservedName(shortened(trimDotsAtEnd(visible.trim())) || '_');
 }
 
 /** Numbers a name: "film.mkv", "film (2).mkv", … */
@@ -36,7 +36,7 @@ export function numberedFileName(name: string, number: number): string {
 }
 
 /** Puts `_` before a reserved name. This must be the last step, because shortening can produce a reserved name. */
-function unreserved(name: string): string {
+function escapeReservedName(name: string): string {
   return RESERVED.test(name) ? shortened(`_${name}`) : name;
 }
 

@@ -5,8 +5,8 @@
 import { sha256Bytes, toHex, utf8 } from '@rockpool/protocol';
 import type { Peer } from '../../net/mesh/peer.ts';
 
-const known = new WeakMap<Peer, readonly string[]>();
-const withheld = new WeakMap<Peer, (fileId: string) => boolean>();
+const audiencesByPeer = new WeakMap<Peer, readonly string[]>();
+const withholdFilters = new WeakMap<Peer, (fileId: string) => boolean>();
 
 export function memberAudience(pool: string, user: string): string {
   return toHex(sha256Bytes(utf8(`${pool}/${user}`)));
@@ -14,8 +14,8 @@ export function memberAudience(pool: string, user: string): string {
 
 /** Returns the audiences to which a connected device belongs, the smaller audience first. */
 export function audiencesOf(peer: Peer): readonly string[] {
-  const audiences = known.get(peer) ?? [memberAudience(peer.pool, peer.user), peer.pool];
-  known.set(peer, audiences);
+  const audiences = audiencesByPeer.get(peer) ?? [memberAudience(peer.pool, peer.user), peer.pool];
+  audiencesByPeer.set(peer, audiences);
   return audiences;
 }
 
@@ -26,12 +26,14 @@ export function audienceAmong(pools: ReadonlySet<string>, peer: Peer): string | 
 
 /** Withholds some files from a device, although the device belongs to their audience. */
 export function withholdFrom(peer: Peer, isWithheld: (fileId: string) => boolean): void {
-  withheld.set(peer, isWithheld);
+  withholdFilters.set(peer, isWithheld);
 }
 
 export function isServedTo(
   peer: Peer,
   file: { readonly id: string; readonly servedPools: ReadonlySet<string> },
 ): boolean {
-  return audienceAmong(file.servedPools, peer) !== undefined && !withheld.get(peer)?.(file.id);
+  return (
+    audienceAmong(file.servedPools, peer) !== undefined && !withholdFilters.get(peer)?.(file.id)
+  );
 }

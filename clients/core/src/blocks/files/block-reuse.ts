@@ -27,7 +27,7 @@ export interface ReuseDeps {
   isOwnPool(pool: string): boolean;
 }
 
-interface Progress {
+interface ReuseProgress {
   /** The source sends block hashes in batches, one per frame. This lists the first block of each unchecked batch. */
   readonly frames: number[];
   /** Each source is tried once. */
@@ -39,7 +39,7 @@ export class BlockReuse {
   readonly leafRequests: LeafRequests;
   readonly #deps: ReuseDeps;
   readonly #index: LeafIndex;
-  readonly #progress = new WeakMap<Download, Progress>();
+  readonly #progress = new WeakMap<Download, ReuseProgress>();
 
   constructor(deps: ReuseDeps) {
     this.#deps = deps;
@@ -126,7 +126,7 @@ export class BlockReuse {
 }
 
 /** Orders the frames of block hashes so that the search begins where the download begins, at block `start`. */
-function newProgress(blocks: number, start: number): Progress {
+function newProgress(blocks: number, start: number): ReuseProgress {
   const count = Math.ceil(blocks / LEAVES_PER_FRAME_MAX);
   const first = Math.floor(start / LEAVES_PER_FRAME_MAX);
   const frames = Array.from(

@@ -77,8 +77,8 @@ export class Download {
   /** The buffers of written blocks are reused, because allocating one buffer per block burdens the garbage collector. */
   readonly #freeBuffers: Bytes[] = [];
   /** These blocks have been received but are not yet verified and written. */
-  readonly #pending = new Map<number, Promise<void>>();
-  #requestCount = 0;
+  readonly #blocksBeingStored = new Map<number, Promise<void>>();
+  #openRequestCount = 0;
   #isStopped = false;
 
   constructor(file: DownloadTarget, start: number, deps: DownloadDeps) {
@@ -89,7 +89,11 @@ export class Download {
   }
 
   get receiving(): boolean {
-    return this.#requestCount > 0 || this.#pending.size > 0 || this.notToRequest !== undefined;
+    return (
+      this.#openRequestCount > 0 ||
+      this.#blocksBeingStored.size > 0 ||
+      this.notToRequest !== undefined
+    );
   }
 
   get isOver(): boolean {
@@ -102,7 +106,7 @@ export class Download {
 
   /** Resolves when the blocks that have arrived so far are written or discarded. */
   written(): Promise<unknown> {
-    return Promise.all(this.#pending.values());
+    return Promise.all(this.#blocksBeingStored.values());
   }
 
   /** Returns whether any connected source may still be asked. */
@@ -141,7 +145,7 @@ export class Download {
       return;
     for (let step = blocks - 1; step >= 0; step--) {
       const block = (this.#searchStart + step) % blocks;
-      if (!stored.has(block) && !this.#pending.has(block)) yield block;
+      if (!stored.has(block) && !this.#blocksBeingStored.has(block)) yield block;
     }
   }
 
@@ -181,7 +185,7 @@ export class Download {
       if (!source.isUsable || !source.peer.bulkOpen) continue;
       while (
         source.outstanding.size < source.window &&
-        this.#requestCount + this.#pending.size < BLOCKS_PENDING_MAX
+        this.#openRequestCount + this.#blocksBeingStored.size < BLOCKS_PENDING_MAX
       ) {
         if (!this.#requestNext(source)) break;
       }
@@ -205,13 +209,13 @@ export class Download {
     // A block is requested from a second source only when every missing block has been requested. Before that, the
     // duplicate would waste that source's upload bandwidth.
     const { stored, blocks } = this.file;
-    if (stored.count + this.#pending.size + this.#inFlight.size < blocks) return false;
+    if (stored.count + this.#blocksBeingStored.size + this.#inFlight.size < blocks) return false;
     const again = pickEndgame(pick, source.has, asked);
     return again !== undefined && this.#request(source, again);
   }
 
   #isAsked({ outstanding, refused }: BlockSource, block: number): boolean {
-    return outstanding.has(block) || refused.has(block) || this.#pending.has(block);
+    return outstanding.has(block) || refused.has(block) || this.#blocksBeingStored.has(block);
   }
 
   #isNeededFrom(source: BlockSource, block: number): boolean {
@@ -235,7 +239,7 @@ export class Download {
     if (transfer === undefined) return false;
     if (source.outstanding.size === 0) source.lastActiveMs = this.#now();
     source.outstanding.set(block, transfer);
-    this.#requestCount++;
+    this.#openRequestCount++;
     this.#inFlight.set(block, (this.#inFlight.get(block) ?? 0) + 1);
     return true;
   }
@@ -286,7 +290,8 @@ export class Download {
     const { source, block } = request;
     source.onBlock(this.#now() - request.askedMs);
     // If a block arrives twice, only the first copy is used. If that copy is invalid, the block is requested again.
-    if (!this.#pending.has(block) && !this.#isStopped) void this.#store(request, 'source');
+    if (!this.#blocksBeingStored.has(block) && !this.#isStopped)
+      void this.#store(request, 'source');
     this.pump();
   }
 
@@ -298,7 +303,7 @@ export class Download {
     proof: readonly Bytes[],
   ): Promise<void> {
     const length = blockLength(this.file.size, block);
-    if (this.isOver || this.#pending.has(block) || data.length !== length) return;
+    if (this.isOver || this.#blocksBeingStored.has(block) || data.length !== length) return;
     const buffer = this.#buffer(length);
     buffer.set(data, LEAF_PREFIX_BYTES);
     this.speed.add(length);
@@ -307,10 +312,10 @@ export class Download {
 
   #store(content: BlockContent, origin: Origin): Promise<void> {
     const storing = this.#verifyAndStore(content, origin).finally(() => {
-      this.#pending.delete(content.block);
+      this.#blocksBeingStored.delete(content.block);
       this.pump();
     });
-    this.#pending.set(content.block, storing);
+    this.#blocksBeingStored.set(content.block, storing);
     return storing;
   }
 
@@ -399,7 +404,7 @@ export class Download {
 
   #removeRequest(source: BlockSource, block: number): void {
     source.outstanding.delete(block);
-    this.#requestCount--;
+    this.#openRequestCount--;
     const copies = (this.#inFlight.get(block) ?? 1) - 1;
     if (copies === 0) this.#inFlight.delete(block);
     else this.#inFlight.set(block, copies);

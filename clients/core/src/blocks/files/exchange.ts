@@ -16,13 +16,13 @@ import type { FileRegistry } from './file-registry.ts';
 import { type FileState, partialBlocksOf, serveIfOffered } from './file-state.ts';
 import { HandedOutBlocks } from './handed-out.ts';
 import {
-  audiencesMeant,
+  audiencesOfHaveFrame,
   type Have,
   haveFrames,
   haveNothing,
   newHaveFrames,
   sendHave,
-  sendLack,
+  sendHaveNothing,
 } from './have-frames.ts';
 import type { KnownCopies } from './known-copies.ts';
 import { setNoSpace, tellIfNoSpace } from './missing-space.ts';
@@ -76,7 +76,7 @@ export class BlockExchange {
   readonly #reuse: BlockReuse;
   readonly #paused: PausedFiles;
   readonly #serving: ServingDeps;
-  readonly #requests: Pick<DownloadDeps, 'platform' | 'request' | 'cancel'>;
+  readonly #sharedDownloadDeps: Pick<DownloadDeps, 'platform' | 'request' | 'cancel'>;
   #requestCount = 0;
   #isStopped = false;
 
@@ -97,7 +97,7 @@ export class BlockExchange {
         this.#afterCheckingOriginal(fileState.file, () => this.announce(fileState.file));
       for (const peer of this.#peers.keys()) this.onBulkReady(peer);
     });
-    this.#requests = {
+    this.#sharedDownloadDeps = {
       platform,
       request: (peer, block) => this.#peers.get(peer)?.requests.send(block),
       cancel: (peer, transfer) => this.#peers.get(peer)?.requests.cancel(transfer),
@@ -106,7 +106,7 @@ export class BlockExchange {
     this.#reuse = new BlockReuse(deps);
     const watchPrefetch = (peer: Peer, size: number) => this.#reuse.watchPrefetch(peer, size);
     this.receivedPrefetches = new ReceivedPrefetches({
-      ...this.#requests,
+      ...this.#sharedDownloadDeps,
       accepts,
       newBlobName,
       watchPrefetch,
@@ -220,11 +220,11 @@ export class BlockExchange {
 
   /** Tells the devices that may download the file which blocks are here. */
   announce(file: SharedFile): void {
-    this.#tell(file, haveFrames(file));
+    this.#broadcastHave(file, haveFrames(file));
   }
 
   announceDeletion(file: SharedFile): void {
-    this.#tell(file, [haveNothing(file.root)]);
+    this.#broadcastHave(file, [haveNothing(file.root)]);
   }
 
   /** Records that a device that is not connected has the whole file. `device` is an id in hex. */
@@ -333,7 +333,7 @@ export class BlockExchange {
     fileState.download = undefined;
   }
 
-  #tell(file: SharedFile, frames: readonly Have[]): void {
+  #broadcastHave(file: SharedFile, frames: readonly Have[]): void {
     for (const peer of this.#peers.keys()) sendHave(peer, file, frames);
   }
 
@@ -344,7 +344,8 @@ export class BlockExchange {
     for (const { file } of served)
       this.#afterCheckingOriginal(file, () => sendHave(peer, file, haveFrames(file)));
     // [FILE-20] The answer is the same for a file that is unknown, deleted, or stored only for other audiences.
-    if (isForAll && served.every(({ file }) => file.stored.count === 0)) sendLack(peer, root);
+    if (isForAll && served.every(({ file }) => file.stored.count === 0))
+      sendHaveNothing(peer, root);
   }
 
   /**
@@ -405,7 +406,7 @@ export class BlockExchange {
 
   #onHave(peer: Peer, fileState: FileState, frame: Have): void {
     const { file, completeOn, connectedHolders, reads } = fileState;
-    const audiences = audiencesMeant(peer, frame, fileState.pools);
+    const audiences = audiencesOfHaveFrame(peer, frame, fileState.pools);
     if (audiences.length === 0) return;
     const all = frame.blocks >= file.blocks;
     const shown = () =>
@@ -425,7 +426,7 @@ export class BlockExchange {
     if (frame.blocks === 0) this.#removeSource(fileState, peer);
     else if (!file.complete && (file.wanted || !reads.isEmpty)) {
       fileState.audiencesOfSources.set(peer, audiences);
-      this.#download(fileState).addBlocksOf(peer, all, frame.from, frame.bits);
+      this.#getOrStartDownload(fileState).addBlocksOf(peer, all, frame.from, frame.bits);
       // A reader, such as a media player, is waiting for blocks, so this download skips the queue.
       if (!reads.isEmpty) fileState.download?.pump();
     } else if (file.complete && all && audiences.some((it) => !file.servedPools.has(it))) {
@@ -453,7 +454,7 @@ export class BlockExchange {
     download.addBlocksOf(peer, true, 0, new Uint8Array(0));
   }
 
-  #download(fileState: FileState): Download {
+  #getOrStartDownload(fileState: FileState): Download {
     if (fileState.download !== undefined) return fileState.download;
     const { file, reads } = fileState;
     // With one source, the order does not matter. With several, a random start lets devices exchange blocks.
@@ -466,7 +467,7 @@ export class BlockExchange {
     const announce = () => {
       const pools = file.servedPools.size;
       if (told.pools !== pools) told = { bits: new Uint8Array(file.stored.bits.length), pools };
-      if (fileState.file === file) this.#tell(file, newHaveFrames(file, told.bits));
+      if (fileState.file === file) this.#broadcastHave(file, newHaveFrames(file, told.bits));
     };
     return this.#startDownload(fileState, file, start, {
       // No other block is written before the prefetched blocks are proven.
@@ -502,12 +503,12 @@ export class BlockExchange {
   ): Download {
     fileState.download = new Download(target, start, {
       ...deps,
-      ...this.#requests,
+      ...this.#sharedDownloadDeps,
       request: (peer, block) => {
         this.#activity.markActive(fileState);
         this.#reuse.onRequest(fileState, block);
         block.download.lastRequest = ++this.#requestCount;
-        return this.#requests.request(peer, block);
+        return this.#sharedDownloadDeps.request(peer, block);
       },
     });
     this.#downloads.add(fileState.download);

@@ -21,7 +21,7 @@ export class FileTotals {
   readonly #writer: RowWriter;
   /** Maps the id of each file whose row was read or written to that row's share of the totals. */
   readonly #shares = new Map<string, Totals>();
-  #read = NONE;
+  #loadedTotals = NONE;
   #hasRow = false;
 
   constructor(writer: RowWriter) {
@@ -55,13 +55,13 @@ export class FileTotals {
   }
 
   #set(id: string, share: Totals): void {
-    this.#read = sum(sum(this.#read, share, 1), this.#shares.get(id) ?? NONE, -1);
+    this.#loadedTotals = sum(sum(this.#loadedTotals, share, 1), this.#shares.get(id) ?? NONE, -1);
     if (share === NONE) this.#shares.delete(id);
     else this.#shares.set(id, share);
   }
 
   #save(): void {
-    const all = sum(this.#read, this.unread, 1);
+    const all = sum(this.#loadedTotals, this.unread, 1);
     const hadRow = this.#hasRow;
     this.#hasRow = all.files > FILES_READ_AT_START_MAX;
     if (hadRow || this.#hasRow)

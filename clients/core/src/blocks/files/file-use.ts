@@ -86,7 +86,7 @@ export function poolOfOffer(key: string): string {
  * replaced. An original that is read in place may be deleted soon, so a copy always replaces it. A newer original does
  * too, unless no recipient has received an offer of the old one yet.
  */
-export function isBetterContent(added: FileUse, known: FileUse): boolean {
+export function shouldReplaceContent(added: FileUse, known: FileUse): boolean {
   return known.isInPlace && !(added.isInPlace && [...known.offers.values()].includes('unsent'));
 }
 

@@ -2,7 +2,7 @@
 // the other receivers have requested, so only the source can make sure that it uploads each block just once.
 
 import type { Platform } from '../../base/ports.ts';
-import { HANDED_OUT_KEPT_MS } from '../limits.ts';
+import { HANDED_OUT_EXPIRY_MS } from '../limits.ts';
 import { Bitfield } from './bitfield.ts';
 import type { SharedFile } from './shared-file.ts';
 
@@ -35,7 +35,7 @@ export class HandedOutBlocks {
   #blocksOf(file: SharedFile): Bitfield {
     const nowMs = this.#platform.clock.nowMs();
     const known = this.#files.get(file);
-    const isRecent = known !== undefined && nowMs - known.usedMs < HANDED_OUT_KEPT_MS;
+    const isRecent = known !== undefined && nowMs - known.usedMs < HANDED_OUT_EXPIRY_MS;
     const blocks = isRecent ? known.blocks : new Bitfield(file.blocks);
     this.#files.set(file, { blocks, usedMs: nowMs });
     return blocks;

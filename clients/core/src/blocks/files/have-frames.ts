@@ -53,7 +53,7 @@ export function haveNothing(root: Bytes): Have {
  * Tells the peer that this device lacks a file, by announcing 0 blocks. Nothing is sent for a file of size 0, where
  * having 0 blocks would mean having the whole file.
  */
-export function sendLack(peer: Peer, root: Bytes): void {
+export function sendHaveNothing(peer: Peer, root: Bytes): void {
   if (!equalBytes(root, EMPTY_ROOT)) peer.send(haveNothing(root));
 }
 
@@ -69,7 +69,7 @@ export function sendHave(peer: Peer, file: SharedFile, frames: readonly Have[]):
  * can arrive before the whisper itself. It must not then be applied to a message in which somebody else offers the
  * same root to the whole pool.
  */
-export function audiencesMeant(
+export function audiencesOfHaveFrame(
   peer: Peer,
   { whispered }: Have,
   offered: ReadonlySet<string>,

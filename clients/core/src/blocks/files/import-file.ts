@@ -24,7 +24,7 @@ export interface ImportTarget {
   readonly onStored: ((blocks: number, leaves: Bytes) => void) | undefined;
 }
 
-interface Import extends ImportTarget {
+interface ImportState extends ImportTarget {
   isInPlace: boolean;
   /** Counts the bytes that have been read so far. */
   size: number;
@@ -37,7 +37,7 @@ export async function importFile(
   target: ImportTarget,
 ): Promise<SharedFile> {
   const { blob, stores } = target;
-  const state: Import = { ...target, isInPlace: false, size: 0 };
+  const state: ImportState = { ...target, isInPlace: false, size: 0 };
   try {
     const original = source.size ? source.original : undefined;
     state.isInPlace =
@@ -66,7 +66,7 @@ export async function importFile(
  * Returns the tree of the blocks read so far. The tree's full pages are the same as in the whole file's tree, whatever
  * follows.
  */
-function treeOf({ stores, blob, size }: Import): HashTree {
+function treeOf({ stores, blob, size }: ImportState): HashTree {
   return new HashTree(stores.pages, blob, blockCount(size));
 }
 
@@ -74,7 +74,7 @@ function treeOf({ stores, blob, size }: Import): HashTree {
 async function copyAndHash(
   platform: Platform,
   source: FileSource | StreamSource,
-  state: Import,
+  state: ImportState,
 ): Promise<Bytes> {
   const { blob, stores, onStored, isInPlace } = state;
   const ownsPieces = isInPlace || (source.size !== undefined && source.returnsCopies);

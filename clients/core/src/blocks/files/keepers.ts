@@ -24,15 +24,15 @@ export interface KeptOffer {
  * - `keeper`: higher-ranked devices have copies, but too few
  * - `spare`: enough higher-ranked devices have copies
  */
-const STANDINGS = ['only', 'first', 'keeper', 'spare'] as const;
-export type Standing = (typeof STANDINGS)[number];
+const COPY_NEEDS = ['only', 'first', 'keeper', 'spare'] as const;
+export type Standing = (typeof COPY_NEEDS)[number];
 
 /** `holders` lists the other devices that are allowed to have the file and have confirmed a copy. */
 export function standingOf(offer: KeptOffer, holders: readonly string[]): Standing {
   if (holders.length === 0) return 'only';
-  const before = [...new Set(holders)].filter((device) => isBefore(offer, device)).length;
+  const before = [...new Set(holders)].filter((device) => ranksBeforeSelf(offer, device)).length;
   if (before === 0) return 'first';
-  return before < copiesKept(offer) ? 'keeper' : 'spare';
+  return before < requiredCopyCount(offer) ? 'keeper' : 'spare';
 }
 
 /** Returns the greatest need among a file's offers. A file without offers is `spare`, because nobody relies on it. */
@@ -40,7 +40,7 @@ export function mostNeeded(standings: readonly Standing[]): Standing {
   // If one pool has no other copy but a second pool has, the result is 'first': this copy is not the only one, yet the
   // first pool depends on it.
   if (standings.includes('only')) return standings.every((it) => it === 'only') ? 'only' : 'first';
-  return STANDINGS.find((it) => standings.includes(it)) ?? 'spare';
+  return COPY_NEEDS.find((it) => standings.includes(it)) ?? 'spare';
 }
 
 export function isLastCopy(standing: Standing): boolean {
@@ -51,12 +51,13 @@ export function isLastCopy(standing: Standing): boolean {
 export function isKeeper(offer: KeptOffer, mayHave: (device: string) => boolean): boolean {
   let before = 0;
   for (const device of offer.candidates) {
-    if (isBefore(offer, device) && mayHave(device) && ++before >= copiesKept(offer)) return false;
+    if (ranksBeforeSelf(offer, device) && mayHave(device) && ++before >= requiredCopyCount(offer))
+      return false;
   }
   return true;
 }
 
-function copiesKept({ candidates }: KeptOffer): number {
+function requiredCopyCount({ candidates }: KeptOffer): number {
   return candidates.size > SMALL_POOL_DEVICES_MAX ? COPIES_KEPT : COPIES_KEPT_IN_SMALL_POOL;
 }
 
@@ -64,15 +65,15 @@ function copiesKept({ candidates }: KeptOffer): number {
  * Returns whether `device` ranks before this device, so that this device may rely on its copy. Devices that are not
  * candidates rank last.
  */
-function isBefore(offer: KeptOffer, device: string): boolean {
+function ranksBeforeSelf(offer: KeptOffer, device: string): boolean {
   const { self, candidates } = offer;
   if (!candidates.has(device) || !candidates.has(self)) return candidates.has(device);
-  const [place, own] = [placeOf(offer, device), placeOf(offer, self)];
+  const [place, own] = [deviceRankOf(offer, device), deviceRankOf(offer, self)];
   return place < own || (place === own && device < self);
 }
 
 /** Orders the devices by rendezvous hashing. Both ids are hashes already, so MurmurHash3's finaliser mixes them well enough. */
-function placeOf({ fileId, author }: KeptOffer, device: string): number {
+function deviceRankOf({ fileId, author }: KeptOffer, device: string): number {
   if (device === author) return -1;
   let mixed = Number.parseInt(fileId.slice(0, 8), 16) ^ Number.parseInt(device.slice(0, 8), 16);
   mixed = Math.imul(mixed ^ (mixed >>> 16), 0x85ebca6b);

@@ -16,7 +16,7 @@ import {
 } from '@rockpool/protocol';
 import type { Clock } from '../../base/ports.ts';
 import { rowKeys } from '../../base/store/row-keys.ts';
-import { COPIES_KNOWN_MAX, COPY_RENEWED_MS, COPY_TRUSTED_MS } from '../limits.ts';
+import { COPIES_KNOWN_MAX, COPY_REFRESH_INTERVAL_MS, COPY_TRUSTED_MS } from '../limits.ts';
 import type { FileStores, SharedFile } from './shared-file.ts';
 
 const ROW_BYTES_MAX = 4096;
@@ -68,7 +68,7 @@ export class KnownCopies {
     const nowMs = Math.floor(this.#clock.nowMs());
     const copies = this.#confirmedMs.get(file.id) ?? new Map<string, number>();
     const beforeMs = copies.get(device);
-    if (beforeMs === undefined ? !hasAll : hasAll && nowMs - beforeMs < COPY_RENEWED_MS)
+    if (beforeMs === undefined ? !hasAll : hasAll && nowMs - beforeMs < COPY_REFRESH_INTERVAL_MS)
       return false;
     copies.delete(device);
     if (hasAll) copies.set(device, nowMs);

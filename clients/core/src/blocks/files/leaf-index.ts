@@ -58,7 +58,7 @@ export class LeafIndex {
       if (file.complete && file.blocks > 1 && isAllowed(file)) files.push(file);
     }
     if (files.length === 0 || this.#isStopped) return undefined;
-    const table = this.#keptTable();
+    const table = this.#getOrCreateTable();
     // Files of a similar size are indexed first, because an earlier version of the file has about the same size.
     const distance = (file: SharedFile) => Math.abs(file.size - size);
     const added = files.filter((file) => !table.files.has(file));
@@ -85,7 +85,7 @@ export class LeafIndex {
     };
   }
 
-  #keptTable(): Table {
+  #getOrCreateTable(): Table {
     // A full index is left to expire, so that it is rebuilt without the files that have been deleted in the meantime.
     if (this.#table !== undefined && this.#table.blocks >= REUSE_INDEX_BLOCKS_MAX)
       return this.#table;

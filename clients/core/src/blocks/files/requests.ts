@@ -4,7 +4,7 @@
 import { type Bytes, blockLength, type ChannelFrame, decodeBlockFrame } from '@rockpool/protocol';
 import type { TransferLimitPort } from '../../base/ports.ts';
 import type { FileConnection, Peer } from '../../net/mesh/peer.ts';
-import { EXTRA_BLOCKS_MIN, REQUESTS_PER_PEER_MAX } from '../limits.ts';
+import { EXTRA_CONNECTION_BLOCKS_MIN, REQUESTS_PER_PEER_MAX } from '../limits.ts';
 import type { BlockRequest } from './download.ts';
 
 export class BlockRequests {
@@ -37,7 +37,7 @@ export class BlockRequests {
     this.#next = (this.#next + 1) % 2 ** 32;
     this.#open.set(transfer, { request, via });
     const expected = Math.max(this.#open.size, blocks - stored.count);
-    if (via === this.#peer && expected >= EXTRA_BLOCKS_MIN) this.#peer.extra?.open();
+    if (via === this.#peer && expected >= EXTRA_CONNECTION_BLOCKS_MIN) this.#peer.extra?.open();
     return transfer;
   }
 

@@ -31,7 +31,7 @@ export class StoredFiles {
   readonly #registry: FileRegistry;
   readonly #copies: KnownCopies;
   /** While `hasUnread` is true, this set has the loaded roots in hex. */
-  readonly #roots = new Set<string>();
+  readonly #loadedRoots = new Set<string>();
   #loadingAll: Promise<void> | undefined;
 
   constructor(stores: FileStores, registry: FileRegistry, copies: KnownCopies) {
@@ -48,13 +48,13 @@ export class StoredFiles {
   }
 
   isLoaded(root: Bytes): boolean {
-    return !this.hasUnread || this.#roots.has(toHex(root));
+    return !this.hasUnread || this.#loadedRoots.has(toHex(root));
   }
 
   async load(roots: readonly Bytes[]): Promise<void> {
     const due = new Set(roots.filter((it) => !this.isLoaded(it)).map(toHex));
     if (due.size === 0) return;
-    if (this.#roots.size + due.size > ROOTS_READ_SINGLY_MAX) return this.loadAll();
+    if (this.#loadedRoots.size + due.size > ROOTS_READ_SINGLY_MAX) return this.loadAll();
     await Promise.all([...due].map((root) => this.#loadRoot(root)));
   }
 
@@ -68,7 +68,7 @@ export class StoredFiles {
     const copies = isHere ? await store.list(rowKeys.fileCopies(`${root}/`)) : [];
     if (!this.hasUnread) return;
     this.#add(files, copies);
-    this.#roots.add(root);
+    this.#loadedRoots.add(root);
   }
 
   loadAll(): Promise<void> {
@@ -79,7 +79,7 @@ export class StoredFiles {
       ([files, copies]) => {
         this.#add(files, copies);
         this.hasUnread = false;
-        this.#roots.clear();
+        this.#loadedRoots.clear();
         this.newBlobs.clear();
         this.#stores.totals?.onAllRead();
       },
@@ -92,7 +92,7 @@ export class StoredFiles {
   }
 
   #add(files: readonly SharedFile[], copies: Rows): void {
-    const isNew = (id: string) => !this.#roots.has(id.slice(0, id.indexOf('/')));
+    const isNew = (id: string) => !this.#loadedRoots.has(id.slice(0, id.indexOf('/')));
     const added = files.filter(({ id }) => isNew(id));
     const idAt = rowKeys.fileCopies('').length;
     this.#copies.add(

@@ -10,7 +10,7 @@ import { type FileSettingsDeps, StoredFileSettings } from './file-settings.ts';
 import type { FileSource, StreamSource } from './file-source.ts';
 import { type FileState, type TransferFacts, transferFacts } from './file-state.ts';
 import { FileTotals, type Totals } from './file-totals.ts';
-import { isBetterContent, poolOfOffer, requestKey } from './file-use.ts';
+import { poolOfOffer, requestKey, shouldReplaceContent } from './file-use.ts';
 import { HashPages } from './hash-pages.ts';
 import { importFile } from './import-file.ts';
 import { KnownCopies } from './known-copies.ts';
@@ -164,7 +164,7 @@ export class Swarm {
     if (!this.stored.isLoaded(file.root)) await this.stored.load([file.root]);
     await this.checkOriginal(file.id);
     const known = this.#registry.get(file.id);
-    if (known?.file.complete === true && !isBetterContent(file.use, known.file.use)) {
+    if (known?.file.complete === true && !shouldReplaceContent(file.use, known.file.use)) {
       for (const pool of pools) known.file.servedPools.add(pool);
       await known.file.save().finally(() => file.removeContent());
       this.exchange.announce(known.file);
@@ -382,7 +382,7 @@ export class Swarm {
       const [first, end] = [offset / BLOCK_BYTES, (offset + length) / BLOCK_BYTES];
       const arrived = fileState.reads.wait(clock, Math.floor(first), Math.ceil(end));
       fileState.reads.update(fileState.file.stored);
-      if (!fileState.reads.isEmpty) this.#downloadReads(fileState);
+      if (!fileState.reads.isEmpty) this.#fetchBlocksForReaders(fileState);
       if (!(await arrived)) throw new Error('no connected device sends this part of the file');
     }
     const { file } = fileState;
@@ -441,7 +441,7 @@ export class Swarm {
     return Math.round((bytes * 1000) / Math.max(1, this.#deps.platform.clock.nowMs() - sinceMs));
   }
 
-  #downloadReads(fileState: FileState): void {
+  #fetchBlocksForReaders(fileState: FileState): void {
     if (fileState.download?.hasUsableSource) fileState.download.pump();
     else {
       this.exchange.endDownload(fileState);
@@ -457,7 +457,7 @@ export class Swarm {
     fileState.file = file;
     fileState.moved = undefined;
     fileState.reads.update(file.stored);
-    if (!file.complete && !fileState.reads.isEmpty) this.#downloadReads(fileState);
+    if (!file.complete && !fileState.reads.isEmpty) this.#fetchBlocksForReaders(fileState);
     this.#registry.awaited.update(fileState);
     this.#deps.onChanged(file.id);
   }

@@ -2,10 +2,10 @@
 
 import type { Entry, FileEntry } from '../../view/entries.ts';
 
-export const IMPORTED = '; rockpool-history=1';
+export const IMPORTED_TYPE_SUFFIX = '; rockpool-history=1';
 
 export function isImported(entry: Entry): boolean {
-  return entry.kind === 'file' && entry.mediaType.endsWith(IMPORTED);
+  return entry.kind === 'file' && entry.mediaType.endsWith(IMPORTED_TYPE_SUFFIX);
 }
 
 /**

@@ -57,7 +57,7 @@ export function safePaths(
       parent = folderIn(parent, part, rules);
     }
     const { names, isRenamed } =
-      kind === 'folder' ? folderIn(parent, name, rules) : takeName(parent, name, rules);
+      kind === 'folder' ? folderIn(parent, name, rules) : reserveUniqueName(parent, name, rules);
     return { names, isRenamed };
   });
 }
@@ -67,13 +67,17 @@ function newFolder(path: SafePath): Folder {
 }
 
 function folderIn(parent: Folder, name: string, rules: NameRules): Folder {
-  const folder = parent.folders.get(name) ?? newFolder(takeName(parent, name, rules));
+  const folder = parent.folders.get(name) ?? newFolder(reserveUniqueName(parent, name, rules));
   parent.folders.set(name, folder);
   return folder;
 }
 
 /** Reserves a safe, unique name in a folder. `given` is the sender's name, with one character for each raw byte. */
-function takeName({ names, isRenamed, taken }: Folder, given: string, rules: NameRules): SafePath {
+function reserveUniqueName(
+  { names, isRenamed, taken }: Folder,
+  given: string,
+  rules: NameRules,
+): SafePath {
   const isLinux = rules === 'linux';
   const text = isLinux ? given : UTF8.decode(bytesOf(given));
   const safe = isLinux ? linuxName(given) : portableFileName(text);

@@ -5,13 +5,13 @@ import type { DevicePluginOf } from '../../engine/feature.ts';
 import type { account } from './api.ts';
 import { addPasskey, createPasskey, removePasskey } from './change-account.ts';
 import { closeAccount } from './close-account.ts';
-import { completeRemovals, shutOutDevices } from './shut-out.ts';
+import { completeRemovals, revokeDevices } from './shut-out.ts';
 
 export function start(engine: FeatureContext): DevicePluginOf<typeof account> {
   return {
     actions: {
       shutOutDevice: (device, passkey, others = [], paperKey) =>
-        shutOutDevices(engine, [device, ...others], passkey, paperKey),
+        revokeDevices(engine, [device, ...others], passkey, paperKey),
       completeRemovals: (paperKey) => completeRemovals(engine, paperKey),
       createPasskey: () => createPasskey(engine),
       addPasskey: (passkey, paperKey) => addPasskey(engine, passkey, paperKey),

@@ -3,7 +3,7 @@
 // PAPER_KEY_NEEDED.
 
 import { failuresOf } from '../../base/result.ts';
-import type { Acted } from '../../engine/feature.ts';
+import type { AsyncActionResult } from '../../engine/feature.ts';
 import { onDevice } from '../../engine/feature.ts';
 import type { Id } from '../../view/entries.ts';
 
@@ -55,24 +55,35 @@ export const account = {
      * lost device. `otherIds` are further devices to revoke, such as those that the lost device added.
      */
     shutOutDevice: onDevice<
-      (deviceId: Id, passkeyId?: Id, otherIds?: readonly Id[], paperKey?: string) => Acted
+      (
+        deviceId: Id,
+        passkeyId?: Id,
+        otherIds?: readonly Id[],
+        paperKey?: string,
+      ) => AsyncActionResult
     >({ remote: 'here', order: 'queued' }),
     /** Revokes the keys and devices that an earlier removal left valid (`Me.leftOpen`), after a passkey prompt. */
-    completeRemovals: onDevice<(paperKey?: string) => Acted>({ remote: 'here', order: 'queued' }),
+    completeRemovals: onDevice<(paperKey?: string) => AsyncActionResult>({
+      remote: 'here',
+      order: 'queued',
+    }),
     /**
      * Creates a passkey in an authenticator that has none for this account. If the account's restore feature is on, a
      * second prompt lets the new passkey decrypt the saved data too.
      */
-    createPasskey: onDevice<() => Acted<NewPasskey>>({ remote: 'here', order: 'queued' }),
+    createPasskey: onDevice<() => AsyncActionResult<NewPasskey>>({
+      remote: 'here',
+      order: 'queued',
+    }),
     /**
      * Adds the new passkey after a prompt for an existing one. Call this action after a new click, because some
      * browsers allow only one prompt per click.
      */
-    addPasskey: onDevice<(passkey: NewPasskey, paperKey?: string) => Acted>({
+    addPasskey: onDevice<(passkey: NewPasskey, paperKey?: string) => AsyncActionResult>({
       remote: 'here',
       order: 'queued',
     }),
-    removePasskey: onDevice<(passkeyId: Id, paperKey?: string) => Acted>({
+    removePasskey: onDevice<(passkeyId: Id, paperKey?: string) => AsyncActionResult>({
       remote: 'here',
       order: 'queued',
     }),
@@ -80,7 +91,7 @@ export const account = {
      * Leaves all pools and closes the account for good, after a passkey prompt. The other members keep what this person
      * wrote.
      */
-    closeAccount: onDevice<(paperKey?: string) => Acted>({
+    closeAccount: onDevice<(paperKey?: string) => AsyncActionResult>({
       remote: 'here',
       order: 'queued',
       opensAllPools: true,

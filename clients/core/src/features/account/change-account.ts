@@ -17,14 +17,14 @@ import {
   type UserState,
 } from '@rockpool/protocol';
 import type { ActionResult } from '../../base/result.ts';
-import { failedBy, succeeded } from '../../base/result.ts';
+import { failureFromRefusal, succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import { isPaperKeyEnough, passkeysOf } from '../../identity/chains/placeholder.ts';
 import { newestState, type UserChain } from '../../identity/chains/stored-chain.ts';
 import { PASSKEY_FAILURES } from '../../identity/passkey-failures.ts';
 import { submitUserChainEntry } from '../../identity/submit-chain-entry.ts';
 import type { Id } from '../../view/entries.ts';
-import { trialsOf, tryNewPasskey } from '../restore/trials.ts';
+import { prfResultsOf, tryNewPasskey } from '../restore/trials.ts';
 import type { NewPasskey } from './api.ts';
 import { failed } from './api.ts';
 
@@ -50,7 +50,7 @@ export async function createPasskey(engine: FeatureContext): Promise<ActionResul
   // because the person may put the authenticator away before confirming the change with an existing passkey.
   const isSaving = engine.view().me?.restore?.isOn;
   const trial = made.ok && isSaving && (await tryNewPasskey(engine, made.value));
-  if (trial) trialsOf(engine)?.track(trial);
+  if (trial) prfResultsOf(engine)?.track(trial);
   return made;
 }
 
@@ -134,7 +134,7 @@ export async function changeAccount(
     return { ok: true, value: encodeEnvelope({ v: 1, link: chainEntry, sigs }) };
   });
   if (failure !== undefined) return failure;
-  if (submitted === 'offline' || !submitted.ok) return failedBy(submitted);
+  if (submitted === 'offline' || !submitted.ok) return failureFromRefusal(submitted);
   return succeeded();
 }
 

@@ -5,7 +5,7 @@ import { logOf } from '../../base/log.ts';
 import type { ActionResult } from '../../base/result.ts';
 import { succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
-import { orDisconnected } from '../../identity/sign-out.ts';
+import { succeedIfDeviceUnknown } from '../../identity/sign-out.ts';
 import { readNamespaces } from '../../mailbox/pool-namespaces.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import { BACKUP_SETTING } from '../../pool/rules/rules.ts';
@@ -55,7 +55,7 @@ export async function closeAccount(
       onceSigned: () => leaveAll(seq),
     };
   };
-  const result = orDisconnected(engine, await changeAccount(engine, changeOf, paperKey));
+  const result = succeedIfDeviceUnknown(engine, await changeAccount(engine, changeOf, paperKey));
   if (backedUp && !result.ok) await switchBackup(backedUp, 'on');
   return result;
 }

@@ -19,7 +19,7 @@ import type { Id } from '../../view/entries.ts';
 import { changeAccount, remainingPasskeyIds } from './change-account.ts';
 
 /** If `passkey` is given, the same signature also removes that passkey, which may be on the lost device. */
-export async function shutOutDevices(
+export async function revokeDevices(
   engine: FeatureContext,
   devices: readonly Id[],
   passkey: Id | undefined,
@@ -29,7 +29,7 @@ export async function shutOutDevices(
   if (named.length < devices.length) return failed('CHAIN_UNKNOWN');
   const lost = passkey === undefined ? undefined : fromHex(passkey);
   const changeOf = (state: UserState) => {
-    const ids = allIdsOf(engine, state, devices);
+    const ids = idsToRevoke(engine, state, devices);
     // If no id remains to be revoked, the requested ids are sent anyway, so that the node says whether they are unknown
     // or already revoked.
     const change = { devices: ids.length > 0 ? ids : named, ...(lost && { passkeys: [lost] }) };
@@ -46,7 +46,7 @@ export async function completeRemovals(
   paperKey?: string,
 ): Promise<ActionResult> {
   const open = revokedButAcceptedIds(engine);
-  return open.length === 0 ? succeeded() : shutOutDevices(engine, open, undefined, paperKey);
+  return open.length === 0 ? succeeded() : revokeDevices(engine, open, undefined, paperKey);
 }
 
 /**
@@ -54,7 +54,7 @@ export async function completeRemovals(
  * a device may renew its keys while the person reads the confirmation dialog. If there are too many for one chain
  * entry, the ids whose keys are still valid are preferred.
  */
-export function allIdsOf(
+export function idsToRevoke(
   engine: FeatureContext,
   state: UserState,
   devices: readonly Id[],

@@ -12,7 +12,7 @@ import {
 } from '@rockpool/protocol';
 import { ACCOUNT_LABEL_BYTES_MAX } from '@rockpool/protocol/limits';
 import type { ActionResult } from '../../base/result.ts';
-import { failed, failedBy, succeeded } from '../../base/result.ts';
+import { failed, failureFromRefusal, succeeded } from '../../base/result.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import type { DevicePluginOf } from '../../engine/feature.ts';
 import type { Session } from '../../net/session/session.ts';
@@ -74,7 +74,7 @@ async function administer(
   if (connection === undefined) return failed('OFFLINE');
   const answer = await connection.request({ type: 'admin', request });
   if (answer === 'closed') return failed('OFFLINE');
-  if (!answer.ok) return failedBy(answer);
+  if (!answer.ok) return failureFromRefusal(answer);
   const frame = answer.value;
   if (frame.type === 'overview') return succeeded({ overview: frame.overview });
   if (frame.type === 'accountInvite')

@@ -1,7 +1,7 @@
 // Declares the actions of the page for a cluster's administrators.
 
 import type { AccountPage, AdminRequest, Overview } from '@rockpool/protocol';
-import type { Acted } from '../../engine/feature.ts';
+import type { AsyncActionResult } from '../../engine/feature.ts';
 import { onDevice } from '../../engine/feature.ts';
 
 /** The answer has only the field that was requested, and is empty if the request was a change. */
@@ -23,10 +23,10 @@ export const admin = {
   name: 'admin',
   actions: {
     /** Lets an administrator read the state of the cluster or its accounts, or change an account or the settings. */
-    administer: onDevice<(request: AdminRequest) => Acted<AdminAnswer>>(),
+    administer: onDevice<(request: AdminRequest) => AsyncActionResult<AdminAnswer>>(),
     /** Returns the names that this device knows from its pools, keyed by account id. */
-    accountNames: onDevice<() => Acted<Readonly<Record<string, string>>>>(),
+    accountNames: onDevice<() => AsyncActionResult<Readonly<Record<string, string>>>>(),
     /** Sets a label that only this person's devices see. An empty label removes the existing one. */
-    labelAccount: onDevice<(accountId: string, label: string) => Acted>(),
+    labelAccount: onDevice<(accountId: string, label: string) => AsyncActionResult>(),
   },
 } as const;

@@ -2,7 +2,7 @@
 // describes the feature for users.
 
 import { failuresOf } from '../../base/result.ts';
-import type { Acted } from '../../engine/feature.ts';
+import type { AsyncActionResult } from '../../engine/feature.ts';
 import { atOnce, inPool } from '../../engine/feature.ts';
 import type { Id } from '../../view/entries.ts';
 
@@ -37,7 +37,7 @@ export const alwaysOn = {
   errors: ERRORS,
   actions: {
     /** Sets whether the person's always-on devices take part in a pool. By default they do. */
-    keepPool: inPool<(poolId: Id, isKept: boolean) => Acted>({
+    keepPool: inPool<(poolId: Id, isKept: boolean) => AsyncActionResult>({
       isNotForOwnPool: true,
       isLocal: true,
     }),
@@ -50,6 +50,9 @@ export const alwaysOn = {
      * Makes the server operator's always-on device a member, which lets it read everything in the pool. Resolves when
      * the device has joined. A failure is also shown as a notice.
      */
-    addServerAnchor: inPool<(poolId: Id) => Acted>({ isNotForOwnPool: true, order: 'queued' }),
+    addServerAnchor: inPool<(poolId: Id) => AsyncActionResult>({
+      isNotForOwnPool: true,
+      order: 'queued',
+    }),
   },
 } as const;

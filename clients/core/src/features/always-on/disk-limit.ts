@@ -33,9 +33,9 @@ export class DiskLimit {
   readonly blobs: BlobPort;
   readonly #deps: DiskLimitDeps;
   /** The map has the bytes used by each blob, including writes in progress and files that are being imported. */
-  readonly #bytes = new Map<string, number>();
+  readonly #bytesByBlob = new Map<string, number>();
   /**
-   * For each blob, the map has the offsets already counted in `#bytes`, because a block may arrive again while its
+   * For each blob, the map has the offsets already counted in `#bytesByBlob`, because a block may arrive again while its
    * first write is pending.
    */
   readonly #offsets = new Map<string, Set<number>>();
@@ -72,8 +72,8 @@ export class DiskLimit {
       },
       remove: async (name) => {
         await blobs.remove(name);
-        this.#usedBytes -= this.#bytes.get(name) ?? 0;
-        this.#bytes.delete(name);
+        this.#usedBytes -= this.#bytesByBlob.get(name) ?? 0;
+        this.#bytesByBlob.delete(name);
         this.#offsets.delete(name);
       },
     };
@@ -88,7 +88,7 @@ export class DiskLimit {
   /** Resolves to whether a file of this size would fit after deleting every file that may be deleted. */
   async fits(size: number): Promise<boolean> {
     await this.#firstRanking;
-    return size <= this.#bytesForOthers();
+    return size <= this.#capacityForDeletableFiles();
   }
 
   /** A file that the person requests is ranked as if it had just been offered. */
@@ -131,7 +131,7 @@ export class DiskLimit {
   }
 
   #count(blob: string, bytes: number): void {
-    this.#bytes.set(blob, (this.#bytes.get(blob) ?? 0) + bytes);
+    this.#bytesByBlob.set(blob, (this.#bytesByBlob.get(blob) ?? 0) + bytes);
     this.#usedBytes += bytes;
   }
 
@@ -139,7 +139,7 @@ export class DiskLimit {
    * Returns a predicate for the files that are never deleted: files that the person has sent, marked to keep, or shared
    * by a link that is still valid, and files of which this device has the last reliable copy.
    */
-  #stays(): (file: SharedFile | undefined) => boolean {
+  #isProtectedPredicate(): (file: SharedFile | undefined) => boolean {
     const engine = this.#deps.engine();
     const openPools = [...engine.openPools.values()];
     const linked = new Set(
@@ -171,8 +171,8 @@ export class DiskLimit {
     return lastCopyBytes > 0 ? { lastCopyBytes } : {};
   }
 
-  #bytesForOthers(): number {
-    const staying = this.#deps.engine().swarm.files().filter(this.#stays());
+  #capacityForDeletableFiles(): number {
+    const staying = this.#deps.engine().swarm.files().filter(this.#isProtectedPredicate());
     return staying.reduce(
       (remaining, { size, use }) => remaining - (use.isInPlace ? 0 : size),
       this.#capacityBytes,
@@ -214,7 +214,7 @@ export class DiskLimit {
     const { swarm } = this.#deps.engine();
     const hasSpace = () => this.#usedBytes + bytes <= this.#capacityBytes;
     if (hasSpace()) return true;
-    const stays = this.#stays();
+    const stays = this.#isProtectedPredicate();
     for (const ranked of [...(this.#ranked ?? [])].reverse()) {
       if (hasSpace() || ranked.id === forId || this.#isStopped) break;
       const file = swarm.file(ranked.id);
@@ -226,8 +226,8 @@ export class DiskLimit {
 
   async #chooseDownloads(): Promise<void> {
     const { swarm, openPools } = this.#deps.engine();
-    const stays = this.#stays();
-    let remainingBytes = this.#bytesForOthers();
+    const stays = this.#isProtectedPredicate();
+    let remainingBytes = this.#capacityForDeletableFiles();
     for (const ranked of this.#ranked ?? []) {
       if (this.#isStopped) return;
       const { id, size, offer } = ranked;
@@ -236,7 +236,7 @@ export class DiskLimit {
       const fits = size <= Math.max(0, remainingBytes);
       const isAwaited = file?.wanted === true && !file.complete;
       if (isAwaited && !fits) await this.#delete(ranked);
-      else if (offer !== undefined && this.#isToFetch(ranked, offer.entry, file)) {
+      else if (offer !== undefined && this.#shouldDownload(ranked, offer.entry, file)) {
         if (fits) await openPools.get(offer.pool.id)?.files.fetch(offer.entry.id);
         else if (!offer.entry.wasStored) this.#reportSkipped(ranked);
       }
@@ -245,7 +245,7 @@ export class DiskLimit {
   }
 
   /** A `file` without `wanted` was deleted earlier, so it is downloaded again only if somebody offers it again. */
-  #isToFetch(
+  #shouldDownload(
     { id, isAutomatic }: RankedFile,
     entry: FileEntry,
     file: SharedFile | undefined,
@@ -261,18 +261,18 @@ export class DiskLimit {
     const hadContent = swarm.file(ranked.id)?.bytesHeld !== 0;
     await swarm.dropContent(ranked.id);
     this.#requestedMs.delete(ranked.id);
-    if (hadContent) this.#deps.report({ event: 'deleted', ...about(ranked) });
+    if (hadContent) this.#deps.report({ event: 'deleted', ...fileEventFields(ranked) });
     else this.#reportSkipped(ranked);
   }
 
   #reportSkipped(ranked: RankedFile): void {
     if (!this.#skipped.has(ranked.id))
-      this.#deps.report({ event: 'skipped', ...about(ranked), ...this.#lastCopies() });
+      this.#deps.report({ event: 'skipped', ...fileEventFields(ranked), ...this.#lastCopies() });
     this.#skipped.add(ranked.id);
   }
 }
 
-function about({ size, offer }: RankedFile) {
+function fileEventFields({ size, offer }: RankedFile) {
   return {
     size,
     ...(offer && { pool: offer.pool, entry: offer.entry.id, name: offer.entry.name }),

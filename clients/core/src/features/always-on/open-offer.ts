@@ -2,11 +2,11 @@
 // leaves such a pool when it is the last member.
 
 import { ANCHOR_POOL, type Bytes, equalRefs, type ServerFrame } from '@rockpool/protocol';
-import { failedBy } from '../../base/result.ts';
+import { failureFromRefusal } from '../../base/result.ts';
 import { rowKeys } from '../../base/store/row-keys.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { SignatureOf } from '../../engine/feature.ts';
-import { hasOtherKind } from '../../identity/renew-device.ts';
+import { hasDeviceKindChanged } from '../../identity/renew-device.ts';
 import type { pools } from '../pools/api.ts';
 import type { signIn } from '../sign-in/api.ts';
 import type { AlwaysOnUpdate } from './always-on-update.ts';
@@ -18,7 +18,7 @@ interface Actions {
   readonly endMembership: SignatureOf<typeof pools.actions.endMembership>;
 }
 
-export class OpenOffer {
+export class PoolHostingOffer {
   readonly #engine: FeatureContext;
   readonly #actions: Actions;
   readonly #report: (update: AlwaysOnUpdate) => void;
@@ -37,12 +37,15 @@ export class OpenOffer {
     const { session } = this.#engine;
     // If this device's keys were not registered as those of an always-on device, it must get new keys first. It then
     // reconnects, and makes the offer on the new socket.
-    if (hasOtherKind(this.#engine)) return;
+    if (hasDeviceKindChanged(this.#engine)) return;
     const refused = await session.sendOnce({ type: 'anchorOffer' });
     const answer = refused === 'offline' ? this.#answer : (refused?.code ?? 'ok');
     if (answer === this.#answer) return;
     this.#answer = answer;
-    this.#report({ event: 'offering', ...(refused && { refusal: failedBy(refused).error }) });
+    this.#report({
+      event: 'offering',
+      ...(refused && { refusal: failureFromRefusal(refused).error }),
+    });
   }
 
   async onPush(frame: ServerFrame): Promise<void> {

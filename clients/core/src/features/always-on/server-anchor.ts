@@ -2,7 +2,7 @@
 
 import { type Bytes, concatBytes, equalRefs, toHex, utf8 } from '@rockpool/protocol';
 import type { ActionResult } from '../../base/result.ts';
-import { failedBy, failureText, succeeded } from '../../base/result.ts';
+import { failureFromRefusal, failureText, succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import { createInvite } from '../pools/create.ts';
@@ -54,7 +54,7 @@ async function invite(engine: FeatureContext, openPool: OpenPool): Promise<Actio
   if (!hasJoined()) await withdrawInvite(engine, openPool, id);
   if (hasJoined()) return succeeded();
   const isLimited = refused !== 'offline' && refused?.code === 'LIMIT_RATE';
-  return isLimited ? failedBy(refused) : failed('ANCHOR_ABSENT');
+  return isLimited ? failureFromRefusal(refused) : failed('ANCHOR_ABSENT');
 }
 
 /** Waits for at most ANCHOR_JOIN_MS. */

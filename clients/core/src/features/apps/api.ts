@@ -2,7 +2,7 @@
 // `rockpool/room` acts for the person in one pool (docs/internals/protocol/apps.md).
 
 import { failuresOf } from '../../base/result.ts';
-import type { Acted } from '../../engine/feature.ts';
+import type { AsyncActionResult } from '../../engine/feature.ts';
 import { inPool, onDevice } from '../../engine/feature.ts';
 import type { Id } from '../../view/entries.ts';
 
@@ -55,7 +55,9 @@ export const apps = {
      * Signs a pass for an app. `request` is the URL fragment that the app opened, without its `#`. Opening the returned
      * `address` delivers the pass to the app.
      */
-    approveApp: inPool<(poolId: Id, request: string) => Acted<{ readonly address: string }>>({
+    approveApp: inPool<
+      (poolId: Id, request: string) => AsyncActionResult<{ readonly address: string }>
+    >({
       isNotForOwnPool: true,
     }),
     /**
@@ -63,9 +65,12 @@ export const apps = {
      * contains the pass's private key, which this device does not store.
      */
     makeProgramPass: inPool<
-      (poolId: Id, options: ProgramPassOptions) => Acted<AppPassView & { readonly line: string }>
+      (
+        poolId: Id,
+        options: ProgramPassOptions,
+      ) => AsyncActionResult<AppPassView & { readonly line: string }>
     >({ isNotForOwnPool: true }),
     /** Revokes a pass, and succeeds once a node has stored the revocation. After a failure, this device keeps trying. */
-    endAppPass: onDevice<(id: Id) => Acted>({ remote: 'idempotent' }),
+    endAppPass: onDevice<(id: Id) => AsyncActionResult>({ remote: 'idempotent' }),
   },
 } as const;

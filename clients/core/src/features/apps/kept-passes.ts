@@ -18,7 +18,7 @@ import {
   validateAppPass,
 } from '@rockpool/protocol/app';
 import { logOf } from '../../base/log.ts';
-import { type ActionResult, failedBy, succeeded } from '../../base/result.ts';
+import { type ActionResult, failureFromRefusal, succeeded } from '../../base/result.ts';
 import { rowKeys } from '../../base/store/row-keys.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import { newestState } from '../../identity/chains/stored-chain.ts';
@@ -55,7 +55,7 @@ export class StoredPasses {
 
   list(): AppPassView[] {
     return [...this.#rows]
-      .filter(([, { pass }]) => !this.#isOver(pass))
+      .filter(([, { pass }]) => !this.#hasEnded(pass))
       .map(([id, row]) => viewOf(id, row))
       .sort((a, b) => b.madeMs - a.madeMs);
   }
@@ -71,14 +71,14 @@ export class StoredPasses {
     const row = this.#rows.get(id);
     if (row === undefined) return succeeded();
     if (!row.isEnding) await this.#store(id, { ...row, isEnding: 1 });
-    const answer = await this.#askForEnd(row.pass);
+    const answer = await this.#requestRevocation(row.pass);
     if (answer !== 'offline' && answer.ok) {
       await this.#store(id, undefined);
       return succeeded();
     }
     this.#cancelRetry?.();
     this.#cancelRetry = this.#scope.after(APP_END_RETRY_MS, () => this.catchUp());
-    return answer === 'offline' ? failed('APP_END_WAITS') : failedBy(answer);
+    return answer === 'offline' ? failed('APP_END_WAITS') : failureFromRefusal(answer);
   }
 
   /**
@@ -98,7 +98,7 @@ export class StoredPasses {
     logOf(platform, 'apps').spawn(work(), 'App passes are ended later.');
   }
 
-  #askForEnd(pass: AppPass) {
+  #requestRevocation(pass: AppPass) {
     const engine = this.#engine;
     const account = engine.account();
     // A node accepts a revocation only from the keys that signed the pass. If this device has renewed its keys since,
@@ -108,7 +108,7 @@ export class StoredPasses {
     return engine.session.request({ type: 'endAppPass', pass: appPassId(pass), expiry });
   }
 
-  #isOver(pass: AppPass): boolean {
+  #hasEnded(pass: AppPass): boolean {
     const { chains, session } = this.#engine;
     const [pool, user] = [chains.pool(pass.pool), chains.user(pass.user)];
     if (pool === undefined || user === undefined) return true;

@@ -2,7 +2,7 @@
 // user interface only saves or opens them, as a folder or a ZIP file.
 
 import { failuresOf } from '../../base/result.ts';
-import type { Acted } from '../../engine/feature.ts';
+import type { AsyncActionResult } from '../../engine/feature.ts';
 import { onDevice } from '../../engine/feature.ts';
 
 export interface ExportedFile {
@@ -71,10 +71,13 @@ export const archive = {
   errors: ERRORS,
   actions: {
     /** Exports everything that this person has in their pools, for the caller to write to a folder or ZIP file. */
-    exportPools: onDevice<() => Acted<Export>>({ remote: 'here', opensAllPools: true }),
+    exportPools: onDevice<() => AsyncActionResult<Export>>({ remote: 'here', opensAllPools: true }),
     /** Imports whatever this device lacks from an export by this person or another member. */
     importPools: onDevice<
-      (files: readonly ArchivedFile[], onProgress?: (bytes: number) => void) => Acted<ImportReport>
+      (
+        files: readonly ArchivedFile[],
+        onProgress?: (bytes: number) => void,
+      ) => AsyncActionResult<ImportReport>
     >({ remote: 'here', opensAllPools: true }),
   },
 } as const;

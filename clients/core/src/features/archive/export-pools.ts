@@ -16,7 +16,7 @@ import { WholeHistory } from './whole-history.ts';
 const PIECE_BYTES = 1024 * 1024;
 const PIECE_CHARACTERS = 64 * 1024;
 /** Each message is exported three times: in the signed history, in the HTML file and in the JSON file. */
-const COPIES = 3;
+const COPIES_PER_MESSAGE = 3;
 /**
  * Each pool stays open for this long, because the caller reads the exported files after the action has returned.
  * Reading still works once a pool has closed, and gives the state in which it closed.
@@ -66,7 +66,7 @@ async function exportPool(
     { path: 'history.rockpool', content: () => historyOf(engine, openPool, history) },
   ];
   return {
-    bytes: fileBytes + COPIES * (await history.estimateBytes()),
+    bytes: fileBytes + COPIES_PER_MESSAGE * (await history.estimateBytes()),
     files: all.map((file) => ({ ...file, path: `${folder}/${file.path}` })),
   };
 }

@@ -9,7 +9,7 @@ import { type StoredRecord, sizeOf } from '../../records/logs/device-log.ts';
 import type { PoolLogs } from '../../records/logs/pool-logs.ts';
 import { compareKeys, keyOf, type TimelineKey } from '../../records/timeline.ts';
 import type { Entry, PersonView } from '../../view/entries.ts';
-import { EXPORT_KEPT_BYTES_MAX } from './limits.ts';
+import { EXPORT_CACHE_BYTES_MAX } from './limits.ts';
 
 /** If a pool has up to this many logs, they are read in long pages. With more logs, the pages are short, to save memory. */
 const FEW_LOGS = 100;
@@ -18,7 +18,7 @@ const RECENT_MESSAGES = 1_000;
 /** The objects of a record and its entry use about this much memory in addition to their contents. */
 const OBJECT_BYTES = 800;
 
-interface OpenLog {
+interface LogCursor {
   readonly record: StoredRecord;
   readonly key: TimelineKey;
   readonly rest: AsyncIterator<StoredRecord>;
@@ -30,24 +30,26 @@ export class WholeHistory {
   readonly #entries: PoolEntries;
   readonly #lengths: ReadonlyMap<string, number>;
   /** These entries, such as files, whispers and membership changes, are always in memory and need no reading. */
-  readonly #others;
+  readonly #residentEntries;
   #hasRelations = false;
   /**
    * Caches the result of the last `readEntries`. Each list is used only once, so that a later export cannot include a
    * message that has since been deleted.
    */
-  #kept: { entries?: Entry[] | undefined; wires?: WireRecord[] | undefined } = {};
+  #cache: { entries?: Entry[] | undefined; wires?: WireRecord[] | undefined } = {};
 
   constructor(logs: PoolLogs, entries: PoolEntries) {
     this.#logs = logs;
     this.#entries = entries;
     this.#lengths = new Map([...logs.logs()].map(({ key, length }) => [key, length]));
-    this.#others = entries.window.timeline.items().filter(({ entry }) => !isDroppable(entry));
+    this.#residentEntries = entries.window.timeline
+      .items()
+      .filter(({ entry }) => !isDroppable(entry));
   }
 
   /** Returns everybody who has ever joined the pool, including former members. */
   everJoined(): readonly PersonView[] {
-    const changes = this.#others.map(({ entry }) => entry);
+    const changes = this.#residentEntries.map(({ entry }) => entry);
     return changes.filter(({ deviceId }) => deviceId === '').map(({ author }) => author);
   }
 
@@ -70,8 +72,8 @@ export class WholeHistory {
   /** Yields all records, oldest first. The records of one log stay in order, whatever times its author claims. */
   async *#records(): AsyncIterable<StoredRecord> {
     /** The array is sorted so that the log with the oldest next record comes last. */
-    const open: OpenLog[] = [];
-    const advance = async (rest: OpenLog['rest']) => {
+    const open: LogCursor[] = [];
+    const advance = async (rest: LogCursor['rest']) => {
       const { done, value: record } = await rest.next();
       if (done) return;
       const key = keyOf(record);
@@ -96,8 +98,8 @@ export class WholeHistory {
    * Reads the entries from the store. If the entries and their records fit into `keptBytesMax`, they are cached for
    * `entries` and `wires`.
    */
-  async *readEntries(keptBytesMax = EXPORT_KEPT_BYTES_MAX): AsyncIterable<Entry> {
-    this.#kept = {};
+  async *readEntries(keptBytesMax = EXPORT_CACHE_BYTES_MAX): AsyncIterable<Entry> {
+    this.#cache = {};
     let kept: { entries: Entry[]; wires: WireRecord[] } | undefined = { entries: [], wires: [] };
     let bytes = 0;
     const keep = (record: StoredRecord) => {
@@ -112,18 +114,18 @@ export class WholeHistory {
       kept?.entries.push(entry);
       yield entry;
     }
-    this.#kept = kept ?? {};
+    this.#cache = kept ?? {};
   }
 
   entries(): Iterable<Entry> | AsyncIterable<Entry> {
-    const { entries } = this.#kept;
-    this.#kept.entries = undefined;
+    const { entries } = this.#cache;
+    this.#cache.entries = undefined;
     return entries ?? this.readEntries(0);
   }
 
   async *wires(): AsyncIterable<WireRecord> {
-    const { wires } = this.#kept;
-    this.#kept = {};
+    const { wires } = this.#cache;
+    this.#cache = {};
     if (wires !== undefined) yield* wires;
     else for await (const { wire } of this.#records()) yield wire;
   }
@@ -142,7 +144,7 @@ export class WholeHistory {
     if (!this.#hasRelations) await this.#readRelations();
     const recent = new Map<string, Entry>();
     const oldest = recent.keys();
-    const others = this.#others.values();
+    const others = this.#residentEntries.values();
     const current = (entry: Entry) => this.#entries.find(entry.id) ?? entry;
     let other = others.next().value;
     for await (const record of this.#records()) {

@@ -2,7 +2,7 @@
 // be restored after any length of time.
 
 import { failuresOf } from '../../base/result.ts';
-import { type Acted, forPrograms, inPool } from '../../engine/feature.ts';
+import { type AsyncActionResult, forPrograms, inPool } from '../../engine/feature.ts';
 import { flag } from '../../engine/input.ts';
 import type { Id } from '../../view/entries.ts';
 
@@ -33,11 +33,11 @@ export const backup = {
      * Lets an owner switch the backup on or off, also in the pool "My devices". Switching it on also switches on the
      * mailbox. After it is switched off, the backup is erased in seven days.
      */
-    setBackup: forPrograms([flag], inPool<(poolId: Id, isOn: boolean) => Acted>()),
+    setBackup: forPrograms([flag], inPool<(poolId: Id, isOn: boolean) => AsyncActionResult>()),
     /**
      * Lets an owner restore what was removed from the backup in the last seven days, except messages that are deleted
      * in the pool.
      */
-    repairBackup: forPrograms([], inPool<(poolId: Id) => Acted>()),
+    repairBackup: forPrograms([], inPool<(poolId: Id) => AsyncActionResult>()),
   },
 } as const;

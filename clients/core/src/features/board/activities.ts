@@ -18,9 +18,9 @@ export class Activities {
   readonly #limit: MinuteLimit;
   readonly #frames = new Map<string, BoardFrame>();
   /** These viewers have not yet been sent this device's current frame. */
-  readonly #due = new Set<string>();
+  readonly #viewersToUpdate = new Set<string>();
   #viewers: ReadonlySet<string> = new Set();
-  #own: BoardFrame = { type: 'show' };
+  #ownFrame: BoardFrame = { type: 'show' };
   #cancelPause: (() => void) | undefined;
 
   constructor(deps: TopicDeps, onChanged: () => void) {
@@ -34,7 +34,7 @@ export class Activities {
     const before = this.#viewers;
     this.#viewers = new Set(devices);
     for (const device of before) if (!this.#viewers.has(device)) this.forget(device);
-    for (const device of devices) if (!before.has(device)) this.#due.add(device);
+    for (const device of devices) if (!before.has(device)) this.#viewersToUpdate.add(device);
     // A device's first frame may have arrived before the announcement that it is viewing the board.
     if (devices.some((it) => !before.has(it) && this.#frames.has(it))) this.#onChanged();
     if (devices.length > 0) this.#send();
@@ -44,18 +44,18 @@ export class Activities {
   show({ pointer, preview }: BoardActivity): void {
     const isOnBoard = pointer?.every((it) => Math.abs(it) <= BOARD_DISTANCE_MAX);
     const fromEdge = (value: number) => Math.round(value) + BOARD_DISTANCE_MAX;
-    this.#own = {
+    this.#ownFrame = {
       type: 'show',
       ...(pointer && isOnBoard && { pointer: [fromEdge(pointer[0]), fromEdge(pointer[1])] }),
       ...(preview?.length && preview.length <= BOARD_PREVIEW_BYTES_MAX ? { preview } : {}),
     };
-    for (const device of this.#viewers) this.#due.add(device);
+    for (const device of this.#viewers) this.#viewersToUpdate.add(device);
     this.#send();
   }
 
   onPeer({ device }: LivePeer): void {
     if (!this.#viewers.has(device)) return;
-    this.#due.add(device);
+    this.#viewersToUpdate.add(device);
     this.#send();
   }
 
@@ -67,7 +67,7 @@ export class Activities {
   }
 
   forget(device: string): void {
-    this.#due.delete(device);
+    this.#viewersToUpdate.delete(device);
     if (this.#frames.delete(device)) this.#onChanged();
   }
 
@@ -87,16 +87,16 @@ export class Activities {
   }
 
   #send(): void {
-    if (this.#cancelPause !== undefined || this.#due.size === 0) return;
+    if (this.#cancelPause !== undefined || this.#viewersToUpdate.size === 0) return;
     this.#cancelPause = this.#deps.clock.after(BOARD_FRAME_PAUSE_MS, () => {
       this.#endPause();
       this.#send();
     });
-    for (const device of this.#due) {
+    for (const device of this.#viewersToUpdate) {
       const peer = this.#deps.peers.get(device);
       if (peer !== undefined && peer.controlBufferedBytes > BUFFERED_BYTES_MAX) continue;
-      this.#due.delete(device);
-      if (peer !== undefined) this.#deps.send(peer, this.#own);
+      this.#viewersToUpdate.delete(device);
+      if (peer !== undefined) this.#deps.send(peer, this.#ownFrame);
     }
   }
 

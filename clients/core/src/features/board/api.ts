@@ -2,7 +2,7 @@
 // decodes them.
 
 import { failuresOf } from '../../base/result.ts';
-import type { Acted } from '../../engine/feature.ts';
+import type { AsyncActionResult } from '../../engine/feature.ts';
 import { inPool } from '../../engine/feature.ts';
 import type { Id } from '../../view/entries.ts';
 
@@ -98,11 +98,11 @@ export const board = {
   errors: ERRORS,
   actions: {
     /** Opens the board. Until the board is closed, the pool's members can see that this device is viewing it. */
-    openBoard: inPool<(poolId: Id, events: BoardEvents) => Acted<OpenBoard>>(),
+    openBoard: inPool<(poolId: Id, events: BoardEvents) => AsyncActionResult<OpenBoard>>(),
     /**
      * Stores each update, of at most BOARD_UPDATE_BYTES_MAX, as a record. Open boards receive these updates just like
      * those of other devices.
      */
-    changeBoard: inPool<(poolId: Id, updates: readonly Uint8Array[]) => Acted>(),
+    changeBoard: inPool<(poolId: Id, updates: readonly Uint8Array[]) => AsyncActionResult>(),
   },
 } as const;

@@ -54,23 +54,23 @@ export class BoardFeed {
     this.#isClosed = true;
     this.#unwatch();
     this.#onClosed();
-    if (why !== undefined) this.#after(() => this.events.onClosed(why));
+    if (why !== undefined) this.#enqueueCallback(() => this.events.onClosed(why));
   }
 
   async #read(source: BoardSource): Promise<void> {
     let isCut = false;
     for await (const page of source.read()) {
       for (const update of page) {
-        isCut ||= this.#share >= 1;
+        isCut ||= this.#usedShareOfLimit >= 1;
         if (!isCut) this.#add(update);
       }
       await this.#calls.settled();
       if (isCut || this.#isClosed) break;
     }
-    this.#after(() => this.#isClosed || this.events.onRead(isCut));
+    this.#enqueueCallback(() => this.#isClosed || this.events.onRead(isCut));
   }
 
-  get #share(): number {
+  get #usedShareOfLimit(): number {
     return Math.max(this.#bytes / BOARD_BYTES_MAX, this.#ids.size / BOARD_RECORDS_MAX);
   }
 
@@ -78,17 +78,17 @@ export class BoardFeed {
     if (this.#isClosed || this.#ids.has(update.id)) return;
     this.#ids.add(update.id);
     this.#bytes += update.update.length;
-    if (this.#share > GROWTH_MAX) this.close('outdated');
-    else if (this.#waiting.push(update) === 1) this.#after(() => this.#passWaiting());
+    if (this.#usedShareOfLimit > GROWTH_MAX) this.close('outdated');
+    else if (this.#waiting.push(update) === 1) this.#enqueueCallback(() => this.#deliverWaiting());
   }
 
-  #passWaiting(): unknown {
+  #deliverWaiting(): unknown {
     const updates = this.#waiting;
     this.#waiting = [];
     return this.#isClosed || this.events.onUpdates(updates);
   }
 
-  #after(call: () => unknown): void {
+  #enqueueCallback(call: () => unknown): void {
     this.#calls.run(call).catch(() => this.close());
   }
 }

@@ -23,7 +23,7 @@ export class BoardRecords implements BoardSource {
    * a log is cut below that length.
    */
   #rules: Rules['current'] | undefined;
-  readonly #standings = new Map<string, string>();
+  readonly #authorStatuses = new Map<string, string>();
   readonly #lengths = new Map<string, number>();
 
   constructor(openPool: PoolWithMessages & PoolWithLogs) {
@@ -33,7 +33,7 @@ export class BoardRecords implements BoardSource {
   watch(watcher: BoardWatcher): () => void {
     if (this.#watchers.size === 0) {
       this.#rules = this.#openPool.rules.current;
-      this.#standings.clear();
+      this.#authorStatuses.clear();
       this.#lengths.clear();
     }
     this.#watchers.add(watcher);
@@ -87,7 +87,9 @@ export class BoardRecords implements BoardSource {
 
   onMembersChanged(): void {
     if (this.#watchers.size === 0) return;
-    const hasChanged = [...this.#standings].some(([user, was]) => was !== this.#standingOf(user));
+    const hasChanged = [...this.#authorStatuses].some(
+      ([user, was]) => was !== this.#statusOf(user),
+    );
     if (hasChanged || this.#rules !== this.#openPool.rules.current) this.#outdate();
   }
 
@@ -95,7 +97,7 @@ export class BoardRecords implements BoardSource {
     for (const watcher of [...this.#watchers]) watcher.onOutdated();
   }
 
-  #standingOf(user: string): string {
+  #statusOf(user: string): string {
     const { ignored, authors } = this.#openPool;
     if (ignored.isBlocked(user)) return 'blocked';
     return authors.isOrWasOwner(user, Number.POSITIVE_INFINITY) ? 'owner' : 'member';
@@ -108,11 +110,11 @@ export class BoardRecords implements BoardSource {
     const body = header.kind === 'board' ? secondBodyOf(record) : undefined;
     const user = body && authors.authorOf(record);
     if (body?.kind !== 'board' || user === undefined || logs.isDeleted(record)) return undefined;
-    if (!this.#standings.has(user)) this.#standings.set(user, this.#standingOf(user));
+    if (!this.#authorStatuses.has(user)) this.#authorStatuses.set(user, this.#statusOf(user));
     this.#lengths.set(logKey, Math.max(header.seq + 1, this.#lengths.get(logKey) ?? 0));
     const key = keyOf(record);
     const isPermitted = letsWrite(rules.at(key), user) || authors.isOrWasOwner(user, key.ms);
-    if (!isPermitted || this.#standings.get(user) === 'blocked') return undefined;
+    if (!isPermitted || this.#authorStatuses.get(user) === 'blocked') return undefined;
     const isMine = user === this.#openPool.userId;
     return { id: entryId(logKey, header.seq), order: orderOf(record), update: body.update, isMine };
   }

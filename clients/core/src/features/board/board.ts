@@ -52,7 +52,7 @@ class Board implements Topic {
   readonly #source: BoardRecords;
   readonly #activities: Activities;
   readonly #feeds = new Set<BoardFeed>();
-  #wanted: readonly string[] = [];
+  #wantedPeers: readonly string[] = [];
   #written = { day: 0, bytes: 0 };
   #cancelCheck: (() => void) | undefined;
 
@@ -123,7 +123,7 @@ class Board implements Topic {
   }
 
   wanted(): readonly string[] {
-    return this.#wanted;
+    return this.#wantedPeers;
   }
 
   stop(): void {
@@ -138,9 +138,9 @@ class Board implements Topic {
     this.#activities.setViewers(isOpen ? viewers : []);
     if (!isOpen) this.#cancelCheck?.();
 
-    const wanted = reuseIfEqual(this.#wanted, isOpen ? neighboursOf(self, viewers) : []);
-    if (wanted !== this.#wanted) {
-      this.#wanted = wanted;
+    const wanted = reuseIfEqual(this.#wantedPeers, isOpen ? neighboursOf(self, viewers) : []);
+    if (wanted !== this.#wantedPeers) {
+      this.#wantedPeers = wanted;
       this.#deps.onWantedChanged();
     }
     const users = viewers.flatMap((it) => device(it) ?? []).map(({ user }) => toHex(user[1]));

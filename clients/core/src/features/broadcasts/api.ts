@@ -2,7 +2,7 @@
 
 import type { ActionResult } from '../../base/result.ts';
 import { failuresOf } from '../../base/result.ts';
-import type { Acted } from '../../engine/feature.ts';
+import type { AsyncActionResult } from '../../engine/feature.ts';
 import { inPool } from '../../engine/feature.ts';
 import type { Id } from '../../view/entries.ts';
 
@@ -177,9 +177,12 @@ export const broadcasts = {
   errors: ERRORS,
   actions: {
     /** A device can run only one broadcast in a pool at a time. */
-    startBroadcast: inPool<(poolId: Id, options: BroadcastOptions) => Acted<Broadcast>>(),
+    startBroadcast:
+      inPool<(poolId: Id, options: BroadcastOptions) => AsyncActionResult<Broadcast>>(),
     /** Listens to a broadcast. If this device already listens to it, the earlier listener is stopped. */
     listen:
-      inPool<(poolId: Id, broadcastId: Id, events: ListenerEvents) => Acted<ListeningSession>>(),
+      inPool<
+        (poolId: Id, broadcastId: Id, events: ListenerEvents) => AsyncActionResult<ListeningSession>
+      >(),
   },
 } as const;

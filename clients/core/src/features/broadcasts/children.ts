@@ -117,7 +117,7 @@ export class Children {
     const { place } =
       this.#children.has(peer) || this.#joins.isUsedUp(peer.device)
         ? NO_PLACE
-        : this.#placeFor(this.#counted(peer, slots));
+        : this.#placeFor(this.#permittedSlots(peer, slots));
     const { seq, time } = newest;
     this.#send(peer, { type: 'offer', id, place, depth, slots: this.slots, seq, time, loss });
   }
@@ -126,7 +126,7 @@ export class Children {
   onJoin(peer: LivePeer, join: Frame<'join'>): void {
     const { id, clock } = this.#deps;
     if (this.#children.has(peer)) return;
-    const slots = this.#counted(peer, join.slots);
+    const slots = this.#permittedSlots(peer, join.slots);
     const { place, replaced } = this.#placeFor(slots);
     // Joins are limited, because this device sends its cached packets to each new child.
     if (place === 'none' || !this.#joins.allows(peer.device)) {
@@ -136,7 +136,7 @@ export class Children {
     if (replaced !== undefined) this.#dismiss(replaced, fromHex(peer.device));
     const [heardMs, inFlight] = [clock.nowMs(), new InFlight()];
     const { feed, cached } = this.#feedFor(join, inFlight);
-    const child = { ...ALONE, peer, slots, places: [], inFlight, feed, heardMs };
+    const child = { ...ONE_LISTENER, peer, slots, places: [], inFlight, feed, heardMs };
     this.#children.set(peer, child);
     for (const packet of cached) feed.add(packet, heardMs);
     this.#sendDue(child);
@@ -148,7 +148,7 @@ export class Children {
     if (child === undefined) return;
     if (frame.type === 'ack') {
       const { listeners, places, withGaps = 0, withFewerPictures = 0, weak = 0 } = frame;
-      const slots = this.#counted(peer, frame.slots);
+      const slots = this.#permittedSlots(peer, frame.slots);
       Object.assign(child, { slots, listeners, places, withGaps, withFewerPictures, weak });
     }
     child.heardMs = this.#deps.clock.nowMs();
@@ -220,7 +220,7 @@ export class Children {
     return slots > 0 && leaf !== undefined ? { place: 'instead', replaced: leaf } : NO_PLACE;
   }
 
-  #counted(peer: LivePeer, slots: number): number {
+  #permittedSlots(peer: LivePeer, slots: number): number {
     return this.#deps.mayRelay(peer.device) ? slots : 0;
   }
 
@@ -253,5 +253,5 @@ export class Children {
   }
 }
 
-const ALONE: Audience = { listeners: 1, withGaps: 0, withFewerPictures: 0 };
+const ONE_LISTENER: Audience = { listeners: 1, withGaps: 0, withFewerPictures: 0 };
 const NO_PLACE = { place: 'none' } as const;

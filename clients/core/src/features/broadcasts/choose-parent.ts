@@ -29,7 +29,7 @@ const HOP_COST = 100;
 const SLOT_GAIN = 30;
 const RELAYED_COST = 300;
 const LOSS_COST = 20;
-const INSTEAD_COST = 1_000;
+const DISPLACEMENT_COST = 1_000;
 const STRIKE_COST = 2_000;
 
 export function chooseParent<T extends ParentOffer>(
@@ -81,7 +81,7 @@ function cost({ place, depth, slots, loss, roundTripMs, isRelayed, penalty }: Pa
     slots * SLOT_GAIN +
     loss * LOSS_COST +
     (isRelayed ? RELAYED_COST : 0) +
-    (place === 'instead' ? INSTEAD_COST : 0) +
+    (place === 'instead' ? DISPLACEMENT_COST : 0) +
     penalty * STRIKE_COST
   );
 }

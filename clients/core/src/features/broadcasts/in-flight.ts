@@ -7,18 +7,18 @@ import { CACHE_PACKETS_MAX, CONNECTION_QUEUE_MS, ROUND_TRIP_KEPT_MS } from './li
 /** Sound is acknowledged only periodically. This allowance keeps unacknowledged sound from blocking all video. */
 const SPARE_BYTES = 4 * 1024;
 
-interface Timed {
+interface TimedBytes {
   readonly ms: number;
   readonly bytes: number;
 }
 
 export class InFlight {
   /** The packets are in sending order, which is also their order of arrival. */
-  readonly #sent: (Timed & { readonly seq: number })[] = [];
+  readonly #sent: (TimedBytes & { readonly seq: number })[] = [];
   /** The list has the acknowledgements received within the last round trip plus CONNECTION_QUEUE_MS. */
-  #acked: Timed[] = [];
+  #acked: TimedBytes[] = [];
   #bytes = 0;
-  #shortest = { roundTripMs: 0, ms: Number.NEGATIVE_INFINITY };
+  #shortestRoundTrip = { roundTripMs: 0, ms: Number.NEGATIVE_INFINITY };
 
   get isFull(): boolean {
     return this.#sent.length > 2 * CACHE_PACKETS_MAX;
@@ -31,7 +31,7 @@ export class InFlight {
 
   /** Returns how much of `lagMs` is due to queueing rather than to the path's round trip. */
   queuedMs(nowMs: number): number {
-    return this.lagMs(nowMs) - this.#shortest.roundTripMs;
+    return this.lagMs(nowMs) - this.#shortestRoundTrip.roundTripMs;
   }
 
   /**
@@ -55,9 +55,9 @@ export class InFlight {
     const last = arrived.at(-1);
     if (last === undefined) return 0;
     const roundTripMs = Math.max(0, nowMs - last.ms);
-    const isOld = Math.abs(nowMs - this.#shortest.ms) > ROUND_TRIP_KEPT_MS;
-    if (isOld || roundTripMs <= this.#shortest.roundTripMs)
-      this.#shortest = { roundTripMs, ms: nowMs };
+    const isOld = Math.abs(nowMs - this.#shortestRoundTrip.ms) > ROUND_TRIP_KEPT_MS;
+    if (isOld || roundTripMs <= this.#shortestRoundTrip.roundTripMs)
+      this.#shortestRoundTrip = { roundTripMs, ms: nowMs };
     const bytes = sumOf(arrived);
     this.#bytes -= bytes;
     this.#forgetOld(nowMs);
@@ -66,9 +66,9 @@ export class InFlight {
   }
 
   #forgetOld(nowMs: number): void {
-    const spanMs = this.#shortest.roundTripMs + CONNECTION_QUEUE_MS;
+    const spanMs = this.#shortestRoundTrip.roundTripMs + CONNECTION_QUEUE_MS;
     this.#acked = this.#acked.filter(({ ms }) => Math.abs(nowMs - ms) <= spanMs);
   }
 }
 
-const sumOf = (list: readonly Timed[]) => list.reduce((sum, { bytes }) => sum + bytes, 0);
+const sumOf = (list: readonly TimedBytes[]) => list.reduce((sum, { bytes }) => sum + bytes, 0);

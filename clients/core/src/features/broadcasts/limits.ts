@@ -35,9 +35,9 @@ export const SOUND_PERCENT_MIN = 98;
 /** Packet loss is measured over a window of this length. */
 export const LOSS_WINDOW_MS = 5_000;
 /** A listener keeps this many connections to devices that could replace its parent. */
-export const STANDBYS = 2;
+export const SPARE_PARENTS = 2;
 /** A listener closes its connection to a spare parent that has made no offer for this long. */
-export const STANDBY_WAIT_MS = 12_000;
+export const SPARE_PARENT_WAIT_MS = 12_000;
 
 /** A child that has sent no acknowledgement for this long plus a round trip is replaced if another device joins. */
 export const CHILD_SILENCE_MS = 800;

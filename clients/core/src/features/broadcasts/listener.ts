@@ -45,7 +45,7 @@ export class Listener {
   readonly #broadcast: AnnouncedBroadcast;
   readonly #events: ListenerEvents;
   readonly #reception = new Reception();
-  readonly #joiners = {
+  readonly #chunkJoiners = {
     sound: new ChunkJoiner(),
     picture: new ChunkJoiner(),
   };
@@ -55,8 +55,8 @@ export class Listener {
   readonly #joining = new Set<LivePeer>();
   #ticket: Bytes | undefined;
   #played: Played = {};
-  readonly #unchecked = new SerialQueue();
-  #told = { state: '', ms: 0 };
+  readonly #unverifiedPackets = new SerialQueue();
+  #lastReported = { state: '', ms: 0 };
   #ackedMs = Number.NEGATIVE_INFINITY;
   #askedMs = Number.NEGATIVE_INFINITY;
   #end: 'ended' | 'refused' | undefined;
@@ -183,10 +183,11 @@ export class Listener {
 
   /** Signatures are checked concurrently, but the packets are processed in order. */
   #onPacket(peer: LivePeer, frame: Frame<'packet'>): void {
-    if (!this.#parent.sends(peer) || this.#unchecked.length >= UNCHECKED_PACKETS_MAX) return;
+    if (!this.#parent.sends(peer) || this.#unverifiedPackets.length >= UNCHECKED_PACKETS_MAX)
+      return;
     const input = packetSignInput(this.#deps.pool, this.#broadcast.id, frame.body);
     const checked = this.#isSigned(input, frame.sig);
-    this.#unchecked.push(async () => {
+    this.#unverifiedPackets.push(async () => {
       const isValid = await checked;
       if (this.#end !== undefined) return;
       if (isValid) this.#receive(peer, frame);
@@ -221,7 +222,7 @@ export class Listener {
     // The timer in `#check` acknowledges and reports too, but browsers throttle timers while a page is hidden.
     this.#ack();
     this.#reportStatus();
-    const chunks = this.#joiners[packet.lane].add(packet.index, read.value.pieces);
+    const chunks = this.#chunkJoiners[packet.lane].add(packet.index, read.value.pieces);
     if (chunks.length > 0) this.#notify(() => this.#events.onChunks(chunks));
   }
 
@@ -249,8 +250,9 @@ export class Listener {
     const { arrivedMs, delayMs, lossPercent, thinnedPercent, wayMs, depth: hops } = this.#reception;
     const waiting = this.#needsTicket ? 'asking' : 'seeking';
     const state = this.#end ?? (nowMs - arrivedMs < SHOWN_SILENCE_MS ? 'playing' : waiting);
-    if (state === this.#told.state && Math.abs(nowMs - this.#told.ms) < STATUS_MS) return;
-    this.#told = { state, ms: nowMs };
+    if (state === this.#lastReported.state && Math.abs(nowMs - this.#lastReported.ms) < STATUS_MS)
+      return;
+    this.#lastReported = { state, ms: nowMs };
     const copies = this.#children.devices.length;
     const status: ListenerStatus = {
       state,

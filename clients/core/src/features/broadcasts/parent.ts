@@ -45,8 +45,8 @@ export class Parent {
   /** These devices have sent a packet that the source did not sign. */
   readonly #forgers = new Set<string>();
   #joining: Joining | undefined;
-  #soughtMs = Number.NEGATIVE_INFINITY;
-  #soughtDepth = 0;
+  #lastSeekMs = Number.NEGATIVE_INFINITY;
+  #depthAtLastSeek = 0;
   #thinnedMoveMs = Number.NEGATIVE_INFINITY;
   #isRoundOpen = false;
   #cutOffMs: number | undefined;
@@ -80,12 +80,12 @@ export class Parent {
       joining.peer.score?.strike('forwarder');
       this.#leave(joining.peer);
     }
-    if (this.#isRoundOpen && nowMs - this.#soughtMs >= this.#roundMs()) this.#endRound();
+    if (this.#isRoundOpen && nowMs - this.#lastSeekMs >= this.#roundMs()) this.#endRound();
     this.#cutOffMs = this.isCutOff ? (this.#cutOffMs ?? nowMs) : undefined;
     const cutOffPauseMs =
       nowMs - (this.#cutOffMs ?? 0) > PARENT_SEEK_PAUSE_MS ? SEEK_SLOW_MS : CHECK_MS;
     const pauseMs = this.isCutOff ? cutOffPauseMs : PARENT_SEEK_PAUSE_MS;
-    if (this.#joining === undefined && Math.abs(nowMs - this.#soughtMs) >= pauseMs) this.#seek();
+    if (this.#joining === undefined && Math.abs(nowMs - this.#lastSeekMs) >= pauseMs) this.#seek();
   }
 
   onPeer(peer: LivePeer): void {
@@ -141,13 +141,13 @@ export class Parent {
   }
 
   #seek(): void {
-    this.#soughtMs = this.#deps.clock.nowMs();
-    this.#soughtDepth = this.#deps.reception.depth;
+    this.#lastSeekMs = this.#deps.clock.nowMs();
+    this.#depthAtLastSeek = this.#deps.reception.depth;
     this.#isRoundOpen = true;
     // A listener that gets no packets asks so often that distant devices answer only during the next round. So it keeps
     // the earlier offers.
     if (!this.isCutOff) this.#offers.clear();
-    else if (this.peer && this.#cutOffMs === this.#soughtMs) this.#offers.delete(this.peer);
+    else if (this.peer && this.#cutOffMs === this.#lastSeekMs) this.#offers.delete(this.peer);
     for (const peer of this.#deps.peers.values()) this.#ask(peer);
   }
 
@@ -186,7 +186,7 @@ export class Parent {
     const thinned = hasTried ? 0 : reception.thinnedPercent;
     const own: Standing = { seq, time, depth, loss, thinned, isWeak, isCutOff: this.isCutOff };
     // If this device has moved deeper in the tree since it asked, the offers may come from its own descendants.
-    if (!own.isCutOff && depth > this.#soughtDepth) return;
+    if (!own.isCutOff && depth > this.#depthAtLastSeek) return;
     const offers = [...this.#offers.values()].filter(
       ({ peer }) => peer !== this.peer && (own.isCutOff || !children().includes(peer.device)),
     );

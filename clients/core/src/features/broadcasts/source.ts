@@ -50,12 +50,12 @@ export class BroadcastSource {
   /** The map's keys are device ids. Only members' devices can connect, so the pool's size bounds the map. */
   readonly #tickets = new Map<string, Ticket>();
   #chunks: MediaChunk[] = [];
-  readonly #counts = { sound: 0, picture: 0 };
+  readonly #sentPacketCounts = { sound: 0, picture: 0 };
   #soundMs = Number.NEGATIVE_INFINITY;
   readonly #sends = new SerialQueue();
   #sentMs = Number.NEGATIVE_INFINITY;
   #announcedMs = Number.NEGATIVE_INFINITY;
-  #toldMs = Number.NEGATIVE_INFINITY;
+  #statusReportedMs = Number.NEGATIVE_INFINITY;
   #cancelSend: (() => void) | undefined;
   #cancelCheck: (() => void) | undefined;
 
@@ -151,7 +151,11 @@ export class BroadcastSource {
   }
 
   #sendPacket(lane: 'sound' | 'picture', time: number, pieces: readonly Piece[]): void {
-    const [{ pool, sign }, { id, video }, counts] = [this.#deps, this.announced, this.#counts];
+    const [{ pool, sign }, { id, video }, counts] = [
+      this.#deps,
+      this.announced,
+      this.#sentPacketCounts,
+    ];
     const index = ++counts[lane];
     const packet: Packet = { seq: counts.sound + counts.picture, time, pieces, [lane]: index };
     const body = encodeCbor(packet);
@@ -167,7 +171,7 @@ export class BroadcastSource {
     const nowMs = clock.nowMs();
     this.#cancelCheck = clock.after(CHECK_MS, () => this.#check());
     this.#children.check();
-    if (Math.abs(nowMs - this.#toldMs) >= STATUS_MS) this.#reportStatus();
+    if (Math.abs(nowMs - this.#statusReportedMs) >= STATUS_MS) this.#reportStatus();
     if (Math.abs(nowMs - this.#announcedMs) < PLACES_PAUSE_MS) return;
     this.#announcedMs = nowMs;
     const { listeners } = this.#children.audience();
@@ -184,7 +188,7 @@ export class BroadcastSource {
       copies: children.devices.length,
       isCongested: children.uplink.isCongested,
     };
-    this.#toldMs = this.#deps.clock.nowMs();
+    this.#statusReportedMs = this.#deps.clock.nowMs();
     notify(
       () => this.#options.onStatus?.(status),
       () => void this.end(),

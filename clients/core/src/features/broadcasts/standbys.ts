@@ -5,10 +5,10 @@
 import { toHex } from '@rockpool/protocol';
 import type { Place } from '@rockpool/protocol/live';
 import type { TopicDeps } from '../../pool/live/topic.ts';
-import { SEEK_SLOW_MS, STANDBY_WAIT_MS, STANDBYS } from './limits.ts';
+import { SEEK_SLOW_MS, SPARE_PARENT_WAIT_MS, SPARE_PARENTS } from './limits.ts';
 
 /** A listener that gets no packets connects to at most this many possible parents at once. */
-const TRIED_MAX = 4;
+const PARENT_CANDIDATES_MAX = 4;
 
 export class Standbys {
   readonly #deps: TopicDeps;
@@ -26,7 +26,7 @@ export class Standbys {
 
   add(device: string): void {
     const [oldest = ''] = this.#chosen.keys();
-    if (this.#chosen.size >= TRIED_MAX) this.#chosen.delete(oldest);
+    if (this.#chosen.size >= PARENT_CANDIDATES_MAX) this.#chosen.delete(oldest);
     this.#chosen.set(device, this.#deps.clock.nowMs());
     this.#deps.onWantedChanged();
   }
@@ -36,19 +36,19 @@ export class Standbys {
     const { clock, random, peers, self } = this.#deps;
     const nowMs = clock.nowMs();
     for (const [device, sinceMs] of this.#chosen) {
-      if (useful.slice(0, STANDBYS).includes(device)) this.#chosen.set(device, nowMs);
-      else if (Math.abs(nowMs - sinceMs) > STANDBY_WAIT_MS) {
+      if (useful.slice(0, SPARE_PARENTS).includes(device)) this.#chosen.set(device, nowMs);
+      else if (Math.abs(nowMs - sinceMs) > SPARE_PARENT_WAIT_MS) {
         this.#chosen.delete(device);
         this.#deps.onWantedChanged();
       }
     }
-    const isEnough = isCutOff ? useful.length > 0 : useful.length >= STANDBYS;
+    const isEnough = isCutOff ? useful.length > 0 : useful.length >= SPARE_PARENTS;
     if (isEnough || Math.abs(nowMs - this.#addedMs) < SEEK_SLOW_MS) return;
     const others = places
       .map(([device]) => toHex(device))
       .filter((device) => device !== self && !peers.has(device) && !this.#chosen.has(device));
     // The choice is random, so that listeners that start together do not all ask the same device.
-    for (const byte of random.bytes(STANDBYS - (isCutOff ? 0 : useful.length))) {
+    for (const byte of random.bytes(SPARE_PARENTS - (isCutOff ? 0 : useful.length))) {
       const [device] = others.splice(byte % others.length, 1);
       if (device === undefined) return;
       this.#addedMs = nowMs;

@@ -3,7 +3,7 @@
 
 import type { IcePaths } from '../../base/ports.ts';
 import { failuresOf } from '../../base/result.ts';
-import type { Acted } from '../../engine/feature.ts';
+import type { AsyncActionResult } from '../../engine/feature.ts';
 import { inPool } from '../../engine/feature.ts';
 import type { Id } from '../../view/entries.ts';
 
@@ -106,6 +106,7 @@ export const calls = {
      * A pool has one call, which begins when the first device joins. If this device is already in the call, it leaves
      * and joins again.
      */
-    joinCall: inPool<(poolId: Id, media: CallMedia, events: CallEvents) => Acted<Call>>(),
+    joinCall:
+      inPool<(poolId: Id, media: CallMedia, events: CallEvents) => AsyncActionResult<Call>>(),
   },
 } as const;

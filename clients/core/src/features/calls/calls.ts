@@ -27,7 +27,7 @@ import {
   CALL_SIGNALS_PER_MINUTE_MAX,
   CALL_STATE_MS,
 } from './limits.ts';
-import { Silences } from './silences.ts';
+import { SilentCallers } from './silences.ts';
 
 interface CallDeps extends TopicDeps {
   paths(): IcePaths | undefined;
@@ -35,9 +35,9 @@ interface CallDeps extends TopicDeps {
   isChat(): boolean;
 }
 
-type End = Omit<Parameters<CallEvents['onState']>[0], 'others'>;
+type CallEnding = Omit<Parameters<CallEvents['onState']>[0], 'others'>;
 
-interface Own {
+interface OwnParticipation {
   announced: AnnouncedCaller;
   hidesAddress: boolean;
   readonly events: CallEvents;
@@ -73,17 +73,17 @@ class PoolCall implements Topic {
   readonly #deps: CallDeps;
   readonly #limit: MinuteLimit;
   /** For each device, the map has the call session that the device last said it had left. */
-  readonly #left = new Map<string, Bytes>();
-  readonly #silences: Silences;
+  readonly #leftSessions = new Map<string, Bytes>();
+  readonly #silences: SilentCallers;
   /** Sorted: callers that this device is talking to, then the rest in order of joining, then any without heartbeat. */
   #others: readonly (readonly [device: string, AnnouncedCaller])[] = [];
-  #own: Own | undefined;
+  #own: OwnParticipation | undefined;
   #view: readonly Caller[] = [];
 
   constructor(deps: CallDeps) {
     this.#deps = deps;
     this.#limit = new MinuteLimit(deps.clock, CALL_SIGNALS_PER_MINUTE_MAX);
-    this.#silences = new Silences(deps.clock, () => this.#update());
+    this.#silences = new SilentCallers(deps.clock, () => this.#update());
   }
 
   get isJoined(): boolean {
@@ -102,7 +102,11 @@ class PoolCall implements Topic {
     if (present.length === 0 && !mayWrite(self)) return failed(this.#deps.whyUnwritable());
     if (this.#own !== undefined) this.#leave(this.#own);
     const announced = { session: random.bytes(16), since: Math.floor(serverMs()), ...flags(media) };
-    const own: Own = { announced: { ...announced, beat: 0 }, events, hidesAddress: hidesAddress() };
+    const own: OwnParticipation = {
+      announced: { ...announced, beat: 0 },
+      events,
+      hidesAddress: hidesAddress(),
+    };
     this.#own = own;
     this.#beat(own, 0);
     return succeeded({
@@ -158,7 +162,7 @@ class PoolCall implements Topic {
       const isCurrent = this.#activePartners().some(
         ([device, { session }]) => device === peer.device && equalBytes(session, frame.from),
       );
-      this.#left.set(peer.device, frame.from);
+      this.#leftSessions.set(peer.device, frame.from);
       this.#update();
       if (isCurrent && !frame.away) this.onPartnerEnded();
       return;
@@ -175,7 +179,7 @@ class PoolCall implements Topic {
   }
 
   /** [CALL-3] Sends a signal to another caller. If this device hides its address, only relay candidates are sent. */
-  #signal(own: Own, connectionId: string, { kind, round, text }: CallSignal): void {
+  #signal(own: OwnParticipation, connectionId: string, { kind, round, text }: CallSignal): void {
     const [device = '', other] =
       this.#partners().find((it) => connectionIdOf(own, ...it) === connectionId) ?? [];
     const peer = this.#deps.peers.get(device);
@@ -202,7 +206,7 @@ class PoolCall implements Topic {
   }
 
   /** [CALL-5] Leaves the call once this device has been alone in it for too long. */
-  #watchAlone(own: Own): void {
+  #watchAlone(own: OwnParticipation): void {
     const { clock, isChat } = this.#deps;
     if (this.#activePartners().length > 0) {
       own.cancelAlone?.();
@@ -218,19 +222,19 @@ class PoolCall implements Topic {
   }
 
   /** [CALL-4] Announces a rising heartbeat counter, so that the other callers know that this device is still there. */
-  #beat(own: Own, beat: number): void {
+  #beat(own: OwnParticipation, beat: number): void {
     own.cancelBeat = this.#deps.clock.after(CALL_BEAT_MS, () => this.#beat(own, beat + 1));
     this.#announce(own, { beat });
   }
 
-  #announce(own: Own, change: Partial<AnnouncedCaller>): void {
+  #announce(own: OwnParticipation, change: Partial<AnnouncedCaller>): void {
     if (own !== this.#own) return;
     own.announced = { ...own.announced, ...change };
     this.#deps.announce(encodeCbor(own.announced));
     this.#update();
   }
 
-  #leave(own: Own, end: End = { end: 'left' }, hasHungUp = false): void {
+  #leave(own: OwnParticipation, end: CallEnding = { end: 'left' }, hasHungUp = false): void {
     if (own !== this.#own) return;
     const left: CallFrame = {
       type: 'left',
@@ -256,7 +260,7 @@ class PoolCall implements Topic {
     const own = this.#own;
     const all = [...announced()].flatMap(([device, body]) => {
       const read = readCaller(body);
-      const left = this.#left.get(device);
+      const left = this.#leftSessions.get(device);
       const isIn = read.ok && !(left && equalBytes(left, read.value.session));
       return isIn ? [[device, read.value] as const] : [];
     });
@@ -289,7 +293,7 @@ class PoolCall implements Topic {
     }
   }
 
-  #reportState(own: Own): void {
+  #reportState(own: OwnParticipation): void {
     const { clock, self, random, hidesAddress } = this.#deps;
     own.cancelState?.();
     own.cancelState = clock.after(CALL_STATE_MS, () => this.#reportState(own));
@@ -324,7 +328,7 @@ class PoolCall implements Topic {
     return user ? toHex(user) : '';
   }
 
-  #notify(own: Own, call: () => unknown): void {
+  #notify(own: OwnParticipation, call: () => unknown): void {
     notify(call, () => this.#leave(own));
   }
 
@@ -338,6 +342,6 @@ function flags({ hasMicrophone, hasCamera, hasScreen }: CallMedia) {
   return { microphone: flag(hasMicrophone), camera: flag(hasCamera), screen: flag(hasScreen) };
 }
 
-function connectionIdOf(own: Own, device: string, other: AnnouncedCaller): string {
+function connectionIdOf(own: OwnParticipation, device: string, other: AnnouncedCaller): string {
   return `${device}/${toHex(other.session)}/${toHex(own.announced.session)}`;
 }

@@ -6,16 +6,16 @@ import type { AnnouncedCaller } from '@rockpool/protocol/live';
 import type { Clock } from '../../base/ports.ts';
 import { CALL_SILENCE_MS } from './limits.ts';
 
-interface Heard {
+interface LastHeartbeat {
   readonly caller: AnnouncedCaller;
   readonly cancel: () => void;
   isSilent: boolean;
 }
 
-export class Silences {
+export class SilentCallers {
   readonly #clock: Clock;
   readonly #onSilent: () => void;
-  readonly #heard = new Map<string, Heard>();
+  readonly #heard = new Map<string, LastHeartbeat>();
 
   constructor(clock: Clock, onSilent: () => void) {
     this.#clock = clock;
@@ -41,7 +41,7 @@ export class Silences {
         heard.isSilent = true;
         this.#onSilent();
       });
-      const heard: Heard = { caller, cancel, isSilent: false };
+      const heard: LastHeartbeat = { caller, cancel, isSilent: false };
       this.#heard.set(device, heard);
     }
   }

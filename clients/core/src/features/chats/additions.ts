@@ -4,7 +4,7 @@ import { equalBytes, findMember } from '@rockpool/protocol';
 import { INVITE_USES_MAX } from '@rockpool/protocol/limits';
 import { succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
-import type { Acted } from '../../engine/feature.ts';
+import type { AsyncActionResult } from '../../engine/feature.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import { prepareMessage } from '../../pool/write-message.ts';
 import type { Id } from '../../view/entries.ts';
@@ -12,14 +12,14 @@ import { createInvite } from '../pools/create.ts';
 import { failed } from './api.ts';
 import type { ChatList } from './chat-list.ts';
 import { type Invite, inviteText } from './invites.ts';
-import { followInvite, takeOverAlias, whisperInvite } from './membership.ts';
+import { acceptWhisperedInvite, copyAlias, whisperInvite } from './membership.ts';
 
 export async function addMember(
   engine: FeatureContext,
   list: ChatList,
   openPool: OpenPool,
   userId: Id,
-): Acted {
+): AsyncActionResult {
   if (!openPool.isOwner) return failed('POOL_OWNERS_ONLY');
   if (openPool.members.all().has(userId)) return succeeded();
   const sharedId = list.reaching(userId)?.openPool.id ?? '';
@@ -40,7 +40,7 @@ export function askToJoin(
   list: ChatList,
   openPool: OpenPool,
   { formerId, userIds }: { readonly formerId: Id; readonly userIds: readonly Id[] },
-): Acted<{ readonly unreached: readonly Id[] }> {
+): AsyncActionResult<{ readonly unreached: readonly Id[] }> {
   const unreached = new Set(userIds.filter((id) => !openPool.members.all().has(id)));
   const ways = [...unreached].flatMap((userId) => {
     const sharedId = list.pool(formerId)?.reaches(userId)
@@ -51,7 +51,7 @@ export function askToJoin(
   return engine.sleep.whileOpen(new Set([formerId, ...ways.map((it) => it.sharedId)]), async () => {
     if (!openPool.isOwner) return failed('POOL_OWNERS_ONLY');
     const former = engine.openPools.get(formerId);
-    if (former) await takeOverAlias(former, openPool);
+    if (former) await copyAlias(former, openPool);
     const days = former?.rules.current.keptDays ?? 0;
     if (days > 0 && openPool.rules.current.keptDays === 0)
       await openPool.writeSecond('setting', { v: 1, key: 'keptDays', value: `${days}` });
@@ -75,18 +75,18 @@ export async function acceptRequest(
   list: ChatList,
   shared: OpenPool,
   entryId: Id,
-): Acted<{ readonly poolId: Id }> {
+): AsyncActionResult<{ readonly poolId: Id }> {
   await shared.allEntries();
   const request = list.invites().find((it) => it.isRequest && it.whisper.id === entryId);
   if (request === undefined) return failed('MESSAGE_UNKNOWN');
-  return (await followInvite(engine, request)) ?? failed('REQUEST_ENDED');
+  return (await acceptWhisperedInvite(engine, request)) ?? failed('REQUEST_ENDED');
 }
 
 /**
  * Returns whether this person joined the pool with this invite, according to the pool's chain. The whisper alone proves
  * nothing: anybody can whisper "I have added you" about a pool that the person is already in.
  */
-export function hasAdded(
+export function hasJoinedWith(
   engine: FeatureContext,
   { kind, isRequest, whisper, link }: Invite,
 ): boolean {

@@ -2,7 +2,7 @@
 // docs/internals/protocol/chats.md has the rules.
 
 import { failuresOf } from '../../base/result.ts';
-import type { Acted } from '../../engine/feature.ts';
+import type { AsyncActionResult } from '../../engine/feature.ts';
 import { inPool } from '../../engine/feature.ts';
 import type { Message } from '../../pool/relations/aggregate-entry.ts';
 import type { Id, PersonView } from '../../view/entries.ts';
@@ -106,7 +106,7 @@ export const chats = {
      * Resolves to the private chat with a member of this pool. If no chat exists, the action accepts the member's
      * invite or creates a chat. The member learns of a new chat with its first message.
      */
-    startChat: inPool<(poolId: Id, userId: Id) => Acted<{ readonly poolId: Id }>>({
+    startChat: inPool<(poolId: Id, userId: Id) => AsyncActionResult<{ readonly poolId: Id }>>({
       remote: 'idempotent',
       isNotForOwnPool: true,
       order: 'queued',
@@ -115,7 +115,7 @@ export const chats = {
      * Lets an owner invite somebody from another pool or a chat, whose device then joins automatically. If the invitee
      * has blocked the owner, the action succeeds but has no effect.
      */
-    addMember: inPool<(poolId: Id, userId: Id) => Acted>({
+    addMember: inPool<(poolId: Id, userId: Id) => AsyncActionResult>({
       isNotForOwnPool: true,
       order: 'queued',
     }),
@@ -128,10 +128,12 @@ export const chats = {
         poolId: Id,
         formerId: Id,
         userIds: readonly Id[],
-      ) => Acted<{ readonly unreached: readonly Id[] }>
+      ) => AsyncActionResult<{ readonly unreached: readonly Id[] }>
     >({ isNotForOwnPool: true, order: 'queued' }),
     /** Accepts a request that was whispered in this pool, and joins the pool that the request names. */
-    acceptPoolRequest: inPool<(poolId: Id, entryId: Id) => Acted<{ readonly poolId: Id }>>({
+    acceptPoolRequest: inPool<
+      (poolId: Id, entryId: Id) => AsyncActionResult<{ readonly poolId: Id }>
+    >({
       isNotForOwnPool: true,
       isLocal: true,
       order: 'queued',

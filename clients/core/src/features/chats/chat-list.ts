@@ -121,7 +121,7 @@ export class ChatList {
     const threadsWith = Map.groupBy(threads, (it) => it.partner);
     const invitesWith = Map.groupBy(all, (it) => it.kind !== 'pool' && it.other);
     return [...poolsWith].flatMap(([partner, pools]) => {
-      const [main, ...others] = partner === undefined ? [] : pools.toSorted(byRank);
+      const [main, ...others] = partner === undefined ? [] : pools.toSorted(mainPoolFirst);
       if (partner === undefined || !main?.openPool.isMember) return [];
       const own = threadsWith.get(partner) ?? [];
       const used = this.pool(own[0]?.poolId ?? this.chosenIn.get(partner) ?? '');
@@ -170,7 +170,7 @@ function isOpen(chat: Chat): chat is OpenChat {
  * [CHAT-12] Sorts the pools that both people are in first, and then by id, so that both people's devices choose the
  * same main pool.
  */
-function byRank(a: ChatPool, b: ChatPool): number {
+function mainPoolFirst(a: ChatPool, b: ChatPool): number {
   const rank = (it: ChatPool) => (!it.openPool.isMember ? 2 : it.hasPartner ? 0 : 1);
   return rank(a) - rank(b) || (a.openPool.id < b.openPool.id ? -1 : 1);
 }

@@ -5,33 +5,33 @@ import { logOf } from '../../base/log.ts';
 import { succeeded } from '../../base/result.ts';
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import type { ActionCall, FeatureContext, SignIn } from '../../engine/context.ts';
-import type { Acted, DevicePluginOf, PoolPluginOf } from '../../engine/feature.ts';
+import type { AsyncActionResult, DevicePluginOf, PoolPluginOf } from '../../engine/feature.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import { DAY_MS } from '../../pool/rules/rules.ts';
 import { failedPermanently, type SendOptions } from '../../pool/write-message.ts';
 import type { Id, PersonView } from '../../view/entries.ts';
 import type { PoolView } from '../../view/pool.ts';
-import { acceptRequest, addMember, askToJoin, hasAdded } from './additions.ts';
+import { acceptRequest, addMember, askToJoin, hasJoinedWith } from './additions.ts';
 import { type chats, failed } from './api.ts';
 import { Resender } from './by-whisper/resender.ts';
 import { asWhisper, uncopiedIn } from './by-whisper/whispered.ts';
 import type { OpenChat } from './chat-list.ts';
 import { type Chat, ChatList } from './chat-list.ts';
-import { FollowUp, markRead } from './follow-up.ts';
+import { ChatMaintenance, markRead } from './follow-up.ts';
 import { isFresh } from './invites.ts';
 import {
+  acceptWhisperedInvite,
+  copyMailboxSetting,
   createChat,
-  followInvite,
   isInvited,
   leaveOthers,
-  takeOverMailbox,
   whisperInvite,
 } from './membership.ts';
 import type { PoolChats } from './pool-chats.ts';
 import { ShownChats } from './shown-chats.ts';
 
 /** These actions send a message. Their second argument is a `SendOptions`. */
-const SENDING = new Set(['sendText', 'offerFile']);
+const SENDING_ACTIONS = new Set(['sendText', 'offerFile']);
 
 interface Context {
   readonly engine: FeatureContext;
@@ -47,7 +47,7 @@ export function start(
   const shown = new ShownChats();
   // Inviting and joining run one after another, so that neither is done twice for one chat.
   const queue = new SerialQueue();
-  const followUp = new FollowUp(engine, scope, list, queue);
+  const followUp = new ChatMaintenance(engine, scope, list, queue);
   const resender = new Resender(engine, list);
   const context = { engine, list, queue };
   return {
@@ -63,7 +63,7 @@ export function start(
       return shown.show(listed, {
         threads,
         invites: invites.filter((it) => !followUp.isLeftToPerson(it)),
-        additions: invites.filter((it) => hasAdded(engine, it)),
+        additions: invites.filter((it) => hasJoinedWith(engine, it)),
         poolRequests: invites.filter(
           (it) =>
             it.isRequest && followUp.isLeftToPerson(it) && isFresh(it, engine.session.nowMs()),
@@ -107,11 +107,11 @@ function poolPlugin(
       ? undefined
       : list.of(openPool.id)?.through?.openPool.view();
     const log = logOf(engine.platform, 'chats');
-    if (shared) log.spawn(takeOverMailbox(plugin, shared), 'A chat has got no mailbox yet.');
+    if (shared) log.spawn(copyMailboxSetting(plugin, shared), 'A chat has got no mailbox yet.');
   });
   openPool.events.on('shown', (entryIds) => {
     const chat = list.of(openPool.id);
-    for (const [poolId, ids] of chat ? foreignEntriesOf(chat) : [])
+    for (const [poolId, ids] of chat ? entriesInOtherPools(chat) : [])
       markRead(engine, poolId, entryIds === 'all' ? ids : entryIds);
   });
   return {
@@ -158,7 +158,7 @@ async function startChat(
   list: ChatList,
   shared: OpenPool,
   userId: Id,
-): Acted<{ readonly poolId: Id }> {
+): AsyncActionResult<{ readonly poolId: Id }> {
   await shared.allEntries();
   await list.openPossibleChats(userId);
   list.chosenIn.set(userId, shared.id);
@@ -170,7 +170,7 @@ async function startChat(
   const invite = list
     .invites()
     .findLast((it) => it.kind !== 'pool' && it.other === userId && !it.whisper.mine);
-  const accepted = invite && (await followInvite(engine, invite));
+  const accepted = invite && (await acceptWhisperedInvite(engine, invite));
   if (accepted !== undefined) return accepted;
   return list.pool(shared.id)?.reaches(userId)
     ? createChat(engine, shared, userId)
@@ -178,7 +178,7 @@ async function startChat(
 }
 
 /** Returns the other pools that store messages of the chat, each with the ids of those messages. */
-function foreignEntriesOf({ threads, others }: Chat) {
+function entriesInOtherPools({ threads, others }: Chat) {
   const whispered = threads.map((it) => [it.poolId, it.messages] as const);
   const replaced = others.map(({ openPool }) => [openPool.id, openPool.view().entries] as const);
   return [...whispered, ...replaced].map(
@@ -187,33 +187,37 @@ function foreignEntriesOf({ threads, others }: Chat) {
 }
 
 /** Returns the pool that stores this entry of the chat, or undefined if that is the chat's main pool. */
-function sourceOf(chat: Chat, entryId: unknown): Id | undefined {
-  return foreignEntriesOf(chat).find(([, ids]) => ids.includes(entryId as Id))?.[0];
+function otherPoolOf(chat: Chat, entryId: unknown): Id | undefined {
+  return entriesInOtherPools(chat).find(([, ids]) => ids.includes(entryId as Id))?.[0];
 }
 
 function optionsOf({ args }: ActionCall): SendOptions {
   return args[1] ?? {};
 }
 
-function redirect(context: Context, call: ActionCall): Acted<ActionCall> | undefined {
+function redirect(context: Context, call: ActionCall): AsyncActionResult<ActionCall> | undefined {
   const { engine, list, queue } = context;
   const chat = list.of(call.poolId);
   if (chat === undefined) return undefined;
-  const whileOpen = async <T>(work: (chat: OpenChat) => Acted<T>) =>
+  const whileOpen = async <T>(work: (chat: OpenChat) => AsyncActionResult<T>) =>
     (await queue.run(() => list.whileOpen(chat.partner, work))) ?? failed('CHAIN_UNKNOWN');
   const inMain = succeeded({ ...call, poolId: chat.main.openPool.id });
   if (call.action === 'endMembership' && call.args[0] === engine.view().me?.userId)
     return whileOpen((it) => leaveOthers(engine, it)).then((left) => (left.ok ? inMain : left));
-  if (!SENDING.has(call.action)) {
-    const poolId = sourceOf(chat, call.args[0]);
+  if (!SENDING_ACTIONS.has(call.action)) {
+    const poolId = otherPoolOf(chat, call.args[0]);
     return poolId ? Promise.resolve(succeeded({ ...call, poolId })) : undefined;
   }
-  const isSimple = chat.state === 'open' && !sourceOf(chat, optionsOf(call).replyTo);
+  const isSimple = chat.state === 'open' && !otherPoolOf(chat, optionsOf(call).replyTo);
   return isSimple ? Promise.resolve(inMain) : whileOpen((it) => send(engine, it, call));
 }
 
 /** [CHAT-8] Prepares a message that is sent before the chat is open, or that replies to a message in another pool. */
-async function send(engine: FeatureContext, chat: OpenChat, call: ActionCall): Acted<ActionCall> {
+async function send(
+  engine: FeatureContext,
+  chat: OpenChat,
+  call: ActionCall,
+): AsyncActionResult<ActionCall> {
   const { main, through, partner: userId } = chat;
   const { openPool } = main;
   const { replyTo, ...options } = optionsOf(call);
@@ -232,5 +236,5 @@ async function send(engine: FeatureContext, chat: OpenChat, call: ActionCall): A
     if (!invited.ok) logOf(platform, 'chats').warn('An invite is sent later.', invited.error.code);
   }
   // A record can reply only to a record in the same pool, so any other reply is sent without its quote.
-  return to(openPool.id, replyTo === undefined || sourceOf(chat, replyTo) ? {} : { replyTo });
+  return to(openPool.id, replyTo === undefined || otherPoolOf(chat, replyTo) ? {} : { replyTo });
 }

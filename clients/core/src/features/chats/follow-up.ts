@@ -27,10 +27,10 @@ import {
   isInvited,
   leaveUnused,
   replaceInvite,
-  unusedOf,
+  unusedPoolsOf,
   whisperInvite,
 } from './membership.ts';
-import { SeveralPools } from './several-pools.ts';
+import { ChatPoolAligner } from './several-pools.ts';
 
 /** Marks the entries as read. A sleeping pool is woken only if one of the entries is unread there. */
 export function markRead(engine: FeatureContext, poolId: Id, entryIds: readonly Id[]): void {
@@ -41,12 +41,12 @@ export function markRead(engine: FeatureContext, poolId: Id, entryIds: readonly 
   logOf(platform, 'chats').spawn(marked, 'Messages were not marked as read.');
 }
 
-export class FollowUp {
+export class ChatMaintenance {
   readonly #engine: FeatureContext;
   readonly #scope: Scope;
   readonly #list: ChatList;
   readonly #joiner: Joiner;
-  readonly #several: SeveralPools;
+  readonly #poolAligner: ChatPoolAligner;
   readonly #check: Soon;
   /** These people and pools are skipped for a while: people after a failed attempt, pools after a new invite. */
   readonly #paused = new Set<Id>();
@@ -56,7 +56,7 @@ export class FollowUp {
     this.#scope = scope;
     this.#list = list;
     this.#joiner = new Joiner(engine, list);
-    this.#several = new SeveralPools(engine);
+    this.#poolAligner = new ChatPoolAligner(engine);
     const log = logOf(engine.platform, 'chats');
     this.#check = new Soon(scope, CHAT_CHECK_DELAY_MS, () =>
       log.spawn(
@@ -106,7 +106,7 @@ export class FollowUp {
     const [chats, invites] = [list.chats(), list.invites()];
     for (const [poolId, id] of this.#redundantUnreadEntries(chats, invites))
       markRead(engine, poolId, [id]);
-    for (const chat of chats) await this.#several.align(chat);
+    for (const chat of chats) await this.#poolAligner.align(chat);
     if (!joiner.mayAct || !engine.session.online) return;
     if (!engine.hasCaughtUp) return this.#check.request();
     for (const invite of invites.toReversed()) {
@@ -142,7 +142,7 @@ export class FollowUp {
   #stepFor(chat: Chat): ((chat: OpenChat) => Promise<ActionResult<unknown>>) | undefined {
     const uninvited = [chat.main, ...chat.others].find((it) => this.#lacksInvite(chat, it));
     if (uninvited) return (it) => this.#invite(it, uninvited.openPool.id);
-    if (unusedOf(chat).length > 0) return (it) => leaveUnused(this.#engine, it);
+    if (unusedPoolsOf(chat).length > 0) return (it) => leaveUnused(this.#engine, it);
     const step = nextStep(chat, (it) => this.#joiner.mayTry(it));
     return step && (() => this.#joiner.follow(step));
   }

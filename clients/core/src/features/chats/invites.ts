@@ -6,7 +6,7 @@ import type { Message } from '../../pool/relations/aggregate-entry.ts';
 import type { Id } from '../../view/entries.ts';
 
 /** These texts mark the invites in signed whispers. They are part of the protocol, and never translated. */
-const WORDS = {
+const INVITE_PREFIXES = {
   /** [CHAT-8] Invites to a private chat, which the recipient's device joins automatically. */
   chat: 'I would like to chat with you privately: my message waits at ',
   /** [CHAT-2] Invites to a private chat if the recipient has a device that does not join chats automatically. */
@@ -19,7 +19,7 @@ const WORDS = {
   weekRequest: 'I have started a new pool with the same people: ',
 } as const;
 
-export type InviteKind = Exclude<keyof typeof WORDS, 'request' | 'weekRequest'>;
+export type InviteKind = Exclude<keyof typeof INVITE_PREFIXES, 'request' | 'weekRequest'>;
 
 export interface Invite {
   readonly kind: InviteKind;
@@ -34,12 +34,12 @@ export interface Invite {
   readonly other: Id;
 }
 
-export function inviteText(kind: keyof typeof WORDS, link: string): string {
-  return WORDS[kind] + link;
+export function inviteText(kind: keyof typeof INVITE_PREFIXES, link: string): string {
+  return INVITE_PREFIXES[kind] + link;
 }
 
 export function isFresh({ whisper }: Invite, nowMs: number): boolean {
-  const isShort = whisper.kind === 'text' && whisper.text.startsWith(WORDS.weekRequest);
+  const isShort = whisper.kind === 'text' && whisper.text.startsWith(INVITE_PREFIXES.weekRequest);
   return nowMs < whisper.timeMs + (isShort ? INVITE_LIFE_DEFAULT_MS : PERSONAL_INVITE_LIFE_MAX_MS);
 }
 
@@ -51,7 +51,7 @@ export function inviteIn(sharedId: Id, whisper: Message): Invite | undefined {
   if (decoded.has(whisper)) return decoded.get(whisper);
   const { text, mine, whisperTo, author } = whisper;
   const words = (['chat', 'released', 'pool', 'request', 'weekRequest'] as const).find((it) =>
-    text.startsWith(WORDS[it]),
+    text.startsWith(INVITE_PREFIXES[it]),
   );
   const isRequest = words === 'request' || words === 'weekRequest';
   const kind = isRequest ? 'pool' : words;

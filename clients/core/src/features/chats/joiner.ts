@@ -7,8 +7,8 @@ import { isTemporaryDevice } from '../../identity/temporary-device.ts';
 import type { Id } from '../../view/entries.ts';
 import type { ChatList } from './chat-list.ts';
 import { type Invite, isFresh } from './invites.ts';
-import { CHAT_POOLS_MAX, UNASKED_POOLS_PERCENT } from './limits.ts';
-import { followInvite } from './membership.ts';
+import { AUTO_JOIN_POOLS_PERCENT, CHAT_POOLS_MAX } from './limits.ts';
+import { acceptWhisperedInvite } from './membership.ts';
 
 export class Joiner {
   readonly #engine: FeatureContext;
@@ -52,11 +52,11 @@ export class Joiner {
   get #hasSpace(): boolean {
     const { pools } = this.#engine;
     const count = [...pools.values()].filter((it) => it.isMember && !it.isOwn).length;
-    return 100 * count < UNASKED_POOLS_PERCENT * USER_POOLS_MAX;
+    return 100 * count < AUTO_JOIN_POOLS_PERCENT * USER_POOLS_MAX;
   }
 
   async follow(invite: Invite): Promise<ActionResult<unknown>> {
-    const joined = (await followInvite(this.#engine, invite)) ?? succeeded();
+    const joined = (await acceptWhisperedInvite(this.#engine, invite)) ?? succeeded();
     if (joined.ok || joined.error.code === 'CHAIN_QUOTA') this.#tried.add(invite.whisper.id);
     this.#engine.changed();
     return joined;

@@ -14,4 +14,4 @@ export const CHAT_POOLS_MAX = 4;
  * A device accepts invites automatically only until the person has this share of the maximum number of pools. After
  * that, the person must accept each invite.
  */
-export const UNASKED_POOLS_PERCENT = 75;
+export const AUTO_JOIN_POOLS_PERCENT = 75;

@@ -8,10 +8,10 @@ import {
   type StoredChainEntry,
   toHex,
 } from '@rockpool/protocol';
-import { type ActionResult, failedBy, succeeded } from '../../base/result.ts';
+import { type ActionResult, failureFromRefusal, succeeded } from '../../base/result.ts';
 import { nameFailure } from '../../base/text/name-failure.ts';
 import type { FeatureContext } from '../../engine/context.ts';
-import type { Acted } from '../../engine/feature.ts';
+import type { AsyncActionResult } from '../../engine/feature.ts';
 import { deviceRevocations } from '../../identity/chains/ended-devices.ts';
 import { namespacesOf, readNamespaces } from '../../mailbox/pool-namespaces.ts';
 import { chatIn, chatSalt, SALT_RANDOM_BYTES } from '../../pool/members/chat-chain.ts';
@@ -29,7 +29,7 @@ import type { ChatPool } from './chat-pool.ts';
 import { type Invite, type InviteKind, inviteText } from './invites.ts';
 import { PARTNER_KEY, type PoolChats } from './pool-chats.ts';
 
-type Started = Acted<{ readonly poolId: Id }>;
+type Started = AsyncActionResult<{ readonly poolId: Id }>;
 
 /** Creates a chat with a member of `shared`. The chat inherits that pool's mailbox and backup settings. */
 export async function createChat(engine: FeatureContext, shared: OpenPool, partner: Id): Started {
@@ -40,7 +40,7 @@ export async function createChat(engine: FeatureContext, shared: OpenPool, partn
   const openPool = made.ok ? engine.openPools.get(made.value.poolId) : undefined;
   if (openPool === undefined) return made;
   await openPool.writeSecond('setting', { v: 1, key: PARTNER_KEY, value: partner });
-  await takeOverAlias(shared, openPool);
+  await copyAlias(shared, openPool);
   const { mail, backup } = namespacesOf(openPool);
   if (shared.view().mailbox?.isOn && openPool.isOwner) await mail.components.switch.set(true);
   if (shared.view().backup?.isOn) await backup.components.setting.set(true);
@@ -48,7 +48,7 @@ export async function createChat(engine: FeatureContext, shared: OpenPool, partn
 }
 
 /** Copies the person's alias to the chat from the shared pool, or from a pool that the chat replaces. */
-export async function takeOverAlias(from: OpenPool, chat: OpenPool): Promise<void> {
+export async function copyAlias(from: OpenPool, chat: OpenPool): Promise<void> {
   const name = from.people.aliases.of(from.userId);
   if (name !== undefined && name !== chat.people.aliases.of(chat.userId))
     await chat.writeSecond('alias', { v: 1, name });
@@ -58,7 +58,7 @@ export async function takeOverAlias(from: OpenPool, chat: OpenPool): Promise<voi
  * [CHAT-10] Copies the mailbox setting to the chat, because the shared pool's mailbox may have been switched on after
  * the chat was created.
  */
-export async function takeOverMailbox(chat: PoolChats, shared: PoolView): Promise<void> {
+export async function copyMailboxSetting(chat: PoolChats, shared: PoolView): Promise<void> {
   const { deps } = chat.openPool;
   if (chat.hasChosenMailbox || !shared.mailbox?.isOn || !deps.session.online) return;
   // The chat's mailbox namespace is read first, because it shows whether the partner has switched the mailbox off.
@@ -74,7 +74,7 @@ export async function whisperInvite(
   engine: FeatureContext,
   kind: InviteKind,
   { openPool, shared, userId }: { openPool: OpenPool; shared: OpenPool; userId: Id },
-): Acted<{ readonly entryId: Id }> {
+): AsyncActionResult<{ readonly entryId: Id }> {
   const write = await prepareMessage(shared, { whisperTo: userId });
   if (!write.ok) return write;
   shared.activate();
@@ -101,14 +101,14 @@ function entryOf(chains: FeatureContext['chains'], { link }: Invite) {
 }
 
 /** [CHAT-9] [CHAT-13] Joins the pool of an invite. Resolves to undefined if the invite cannot be used. */
-export async function followInvite(
+export async function acceptWhisperedInvite(
   engine: FeatureContext,
   { kind, isRequest, link, poolId, sharedId, whisper }: Invite,
 ): Promise<Awaited<Started> | undefined> {
   const connection = await engine.session.connection('auth');
   const preview = connection ? await proveInvite(engine, connection, link) : 'offline';
   if (preview === 'offline' || (!preview.ok && !preview.code.startsWith('CHAIN_')))
-    return failedBy(preview);
+    return failureFromRefusal(preview);
   if (!preview.ok) return undefined;
   // The pool must match the kind of invite, because anybody can whisper an invite's text with a link to any pool.
   const chat = chatIn(preview.value.links);
@@ -123,7 +123,7 @@ export async function followInvite(
     if (kind === 'pool') invitedNamesOf(engine).keep(link);
     const joined = await joinPool(engine, link);
     const [shared, openPool] = [engine.openPools.get(sharedId), engine.openPools.get(poolId)];
-    if (joined.ok && shared && openPool) await takeOverAlias(shared, openPool);
+    if (joined.ok && shared && openPool) await copyAlias(shared, openPool);
     if (!joined.ok && joined.error.code !== 'OFFLINE') invitedNamesOf(engine).forget(poolId);
     return joined;
   });
@@ -192,7 +192,7 @@ export function replaceInvite(
   invite: Invite,
   id: Id,
   isNewest: boolean,
-): Acted<unknown> {
+): AsyncActionResult<unknown> {
   const { kind, poolId, sharedId, other: userId } = invite;
   return engine.sleep.whileOpen([poolId, sharedId], async () => {
     const [openPool, shared] = [engine.openPools.get(poolId), engine.openPools.get(sharedId)];
@@ -210,7 +210,7 @@ export function replaceInvite(
  * [CHAT-12] Returns the chat's secondary pools in which nothing was written. Only pools created on this device count,
  * because any other pool may look empty just because its messages have not arrived yet.
  */
-export function unusedOf<Pool extends ChatPool>({ main, others, invites }: Chat<Pool>) {
+export function unusedPoolsOf<Pool extends ChatPool>({ main, others, invites }: Chat<Pool>) {
   const isWritten = ({ openPool }: ChatPool) =>
     openPool.view().entries.some(isTextOrFile) ||
     invites.some(({ kind, poolId }) => kind === 'chat' && poolId === openPool.id);
@@ -222,10 +222,10 @@ export function unusedOf<Pool extends ChatPool>({ main, others, invites }: Chat<
 
 /** Leaves the chat's unused pools, because each pool counts towards the person's pool limit. */
 export async function leaveUnused(engine: FeatureContext, chat: OpenChat): Promise<ActionResult> {
-  for (const { openPool } of unusedOf(chat)) {
+  for (const { openPool } of unusedPoolsOf(chat)) {
     const { window } = await openPool.allEntries();
     if (window.hasOlder || window.newest().some(isTextOrFile)) continue;
-    await takeOverAlias(openPool, chat.main.openPool);
+    await copyAlias(openPool, chat.main.openPool);
     const left = await endMembership(engine, openPool, openPool.userId);
     if (!left.ok) return left;
   }

@@ -11,7 +11,7 @@ import {
 import { MAILBOX_SETTING } from '../../pool/rules/rules.ts';
 import type { PluginSummary } from '../../pool/sleep/summary.ts';
 import { deviceOf } from '../../records/logs/device-log.ts';
-import { recordPlace } from '../../records/logs/entry-id.ts';
+import { positionOfEntry } from '../../records/logs/entry-id.ts';
 import type { NewestRecords } from '../../records/readers.ts';
 import { letsWrite } from '../../view/default-rules.ts';
 import type { Id, PersonView } from '../../view/entries.ts';
@@ -40,25 +40,25 @@ export class PoolChats implements ChatPool {
       return { isChatInvite: true };
     },
   };
-  readonly #named: NewestRecords<{ readonly partner: Id; readonly device: Id }>;
+  readonly #partnerSettings: NewestRecords<{ readonly partner: Id; readonly device: Id }>;
   readonly #mailbox: NewestRecords<string>;
   readonly #keptDays: NewestRecords<string>;
   readonly #copies: NewestRecords<Copy>;
   /** Only a pool with an invite or a reply can have whispers that belong to a chat, so other pools are not searched. */
   #mayHaveThreads = false;
   /** These whispers come from the summary stored while the pool slept. They are used until the pool is fully read. */
-  #remembered: readonly Message[] | undefined;
+  #whispersFromSummary: readonly Message[] | undefined;
 
   constructor(openPool: OpenPool, memo: ChatMemo | undefined) {
-    this.#remembered = memo?.whispers;
+    this.#whispersFromSummary = memo?.whispers;
     this.openPool = openPool;
-    this.#named = openPool.newestRecords({
+    this.#partnerSettings = openPool.newestRecords({
       read: (record) => {
         const found = settingIn(openPool, record, PARTNER_KEY);
         return found && [found[0], { partner: found[1], device: deviceOf(record.logKey) }];
       },
       changed: () => {
-        openPool.authors.setChatPartner(this.#named.of(openPool.userId)?.partner);
+        openPool.authors.setChatPartner(this.#partnerSettings.of(openPool.userId)?.partner);
         this.nameInvitee();
         openPool.changed();
       },
@@ -79,7 +79,8 @@ export class PoolChats implements ChatPool {
     const people = openPool.authors.chatPeople;
     return (
       people &&
-      (people.find((id) => id !== openPool.userId) ?? this.#named.of(openPool.userId)?.partner)
+      (people.find((id) => id !== openPool.userId) ??
+        this.#partnerSettings.of(openPool.userId)?.partner)
     );
   }
 
@@ -98,7 +99,7 @@ export class PoolChats implements ChatPool {
 
   get isMadeHere(): boolean {
     const { members, userId, deviceId } = this.openPool;
-    return members.newestId(this.#named.of(userId)?.device ?? '') === deviceId;
+    return members.newestId(this.#partnerSettings.of(userId)?.device ?? '') === deviceId;
   }
 
   get hasAlias(): boolean {
@@ -168,14 +169,14 @@ export class PoolChats implements ChatPool {
 
   get whispers(): readonly Message[] {
     const { entries, isRead } = this.openPool;
-    if (isRead) this.#remembered = undefined;
-    if (this.#remembered !== undefined) return this.#remembered;
+    if (isRead) this.#whispersFromSummary = undefined;
+    if (this.#whispersFromSummary !== undefined) return this.#whispersFromSummary;
     if (!this.#mayHaveThreads) return [];
     return [...entries.privateTexts(), ...entries.fileEntries().filter((it) => it.whisperTo)];
   }
 
   wasWhisper(entryId: Id): boolean {
-    return this.openPool.logs.isSecond(recordPlace(entryId)[0]);
+    return this.openPool.logs.isSecond(positionOfEntry(entryId)[0]);
   }
 
   summary({ entries }: PoolView): PluginSummary {

@@ -6,13 +6,13 @@ import type { OpenPool } from '../../pool/open-pool.ts';
 import { DAY_MS } from '../../pool/rules/rules.ts';
 import type { Id } from '../../view/entries.ts';
 import type { Chat } from './chat-list.ts';
-import { takeOverAlias } from './membership.ts';
+import { copyAlias } from './membership.ts';
 import { PoolChats } from './pool-chats.ts';
 
 /** These sections of the shared values are settings whose keys begin with a pool's id. */
 const SECTIONS = ['list', 'notify', 'keep', 'ignored'];
 
-export class SeveralPools {
+export class ChatPoolAligner {
   readonly #engine: FeatureContext;
   /** Maps the id of a replaced pool to the pool that has received its settings in this run. */
   readonly #takenOverBy = new Map<Id, Id>();
@@ -26,13 +26,13 @@ export class SeveralPools {
     for (const { openPool, wasJoined } of others) {
       const [from, to] = [openPools.get(openPool.id), openPools.get(main.openPool.id)];
       if (from === undefined || (wasJoined && !from.isMember)) continue;
-      if (from.isOwner) await shortenTo(from, main.openPool.view().rules?.keptDays ?? 0);
+      if (from.isOwner) await shortenRetention(from, main.openPool.view().rules?.keptDays ?? 0);
       if (to === undefined) continue;
-      if (main instanceof PoolChats) await takeOverTimeLimit(from, main);
+      if (main instanceof PoolChats) await copyRetention(from, main);
       if (this.#takenOverBy.get(from.id) !== to.id) {
         this.#takenOverBy.set(from.id, to.id);
         this.#takenOverBy.delete(to.id);
-        await takeOverSettings(this.#engine, from, to);
+        await copyPoolSettings(this.#engine, from, to);
       }
       const days = from.isMember ? to.keeping.daysHere : 0;
       if (from.keeping.daysHere !== days) await from.keeping.setDaysHere(days);
@@ -44,25 +44,22 @@ export class SeveralPools {
  * Copies the replaced pool's retention time to the main pool, but only if nobody has chosen one there and no message
  * there would be erased at once.
  */
-async function takeOverTimeLimit(
-  from: OpenPool,
-  { openPool, isOpen, hasChosenTimeLimit }: PoolChats,
-) {
+async function copyRetention(from: OpenPool, { openPool, isOpen, hasChosenTimeLimit }: PoolChats) {
   const { keptDays } = from.rules.current;
   const isYoung =
     openPool.deps.session.nowMs() < (openPool.view().createdMs ?? 0) + keptDays * DAY_MS;
   if (isYoung && isOpen && openPool.isOwner && !hasChosenTimeLimit)
-    await shortenTo(openPool, keptDays);
+    await shortenRetention(openPool, keptDays);
 }
 
 /** Never lengthens the retention time, so that two devices with different values cannot keep undoing each other. */
-async function shortenTo(openPool: OpenPool, days: number): Promise<void> {
+async function shortenRetention(openPool: OpenPool, days: number): Promise<void> {
   if (days > 0 && days < (openPool.rules.current.keptDays || Infinity) && !openPool.isSendingPaused)
     await openPool.writeSecond('setting', { v: 1, key: 'keptDays', value: `${days}` });
 }
 
 /** Copies the person's settings to the main pool. Calling it again does not undo changes that they have made since. */
-async function takeOverSettings({ swarm }: FeatureContext, from: OpenPool, to: OpenPool) {
+async function copyPoolSettings({ swarm }: FeatureContext, from: OpenPool, to: OpenPool) {
   const { shared } = from.values;
   for (const section of SECTIONS) {
     for (const key of shared.keys(section).filter((it) => it.startsWith(from.id)))
@@ -77,5 +74,5 @@ async function takeOverSettings({ swarm }: FeatureContext, from: OpenPool, to: O
   const hasWritten = to
     .view()
     .entries.some((it) => it.mine && it.kind !== 'joined' && it.kind !== 'setting');
-  if (from.isOwner && !hasWritten) await takeOverAlias(from, to);
+  if (from.isOwner && !hasWritten) await copyAlias(from, to);
 }

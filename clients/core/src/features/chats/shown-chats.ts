@@ -62,15 +62,15 @@ export class ShownChats {
     if (chats.length > 0) this.#learnNames(pools);
     const replaced = new Set(chats.flatMap((it) => it.replaces));
     const byId = new Map(
-      pools.map((it) => [it.id, replaced.has(it.id) ? this.#sharedPool(it, facts) : it]),
+      pools.map((it) => [it.id, replaced.has(it.id) ? this.#withoutChatWhispers(it, facts) : it]),
     );
     const chatIn = new Map(chats.map((chat) => [chat.poolId, chat]));
     const shown = pools
       .filter(({ id }) => !replaced.has(id))
       .map((pool) => {
         const chat = chatIn.get(pool.id);
-        const rest = withRequests(this.#sharedPool(pool, facts), poolRequests);
-        if (chat !== undefined) return this.#builtChat(rest, chat, byId);
+        const rest = withRequests(this.#withoutChatWhispers(pool, facts), poolRequests);
+        if (chat !== undefined) return this.#cachedChatView(rest, chat, byId);
         const added = additions.find(({ poolId }) => poolId === pool.id)?.whisper;
         const next = added ? { ...rest, addedBy: added.author, addedMs: added.timeMs } : rest;
         return next === pool ? pool : reuseParts(this.#last.get(pool.id), next);
@@ -90,7 +90,7 @@ export class ShownChats {
    * Removes from a pool's view the invites, and the whispers that are shown in a private chat instead. If a chat is not
    * yet accepted and its messages arrive as whispers, they and their invite stay visible in the pool.
    */
-  #sharedPool(pool: PoolView, facts: Facts): PoolView {
+  #withoutChatWhispers(pool: PoolView, facts: Facts): PoolView {
     const { chats, threads, isRequest, wasWhisper } = facts;
     const own = threads.filter(({ poolId }) => poolId === pool.id);
     const invites = facts.invites.filter(({ sharedId }) => sharedId === pool.id);
@@ -126,7 +126,7 @@ export class ShownChats {
     };
   }
 
-  #builtChat(pool: PoolView, facts: ChatFacts, pools: ReadonlyMap<Id, PoolView>): PoolView {
+  #cachedChatView(pool: PoolView, facts: ChatFacts, pools: ReadonlyMap<Id, PoolView>): PoolView {
     const { partner, state, threads, replaces } = facts;
     const used = threads.flatMap(({ poolId }) => pools.get(poolId) ?? []);
     const near = memberIn([pool, ...used], partner.userId);
@@ -152,12 +152,20 @@ export class ShownChats {
     ];
     const built = this.#built.get(pool);
     if (built !== undefined && reuseItems(built.from, from) === built.from) return built.view;
-    const view = reuseParts(this.#last.get(pool.id), this.#chat(pool, facts, pools, known));
+    const view = reuseParts(
+      this.#last.get(pool.id),
+      this.#buildChatView(pool, facts, pools, known),
+    );
     this.#built.set(pool, { from, view });
     return view;
   }
 
-  #chat(pool: PoolView, facts: ChatFacts, pools: ReadonlyMap<Id, PoolView>, known?: MemberView) {
+  #buildChatView(
+    pool: PoolView,
+    facts: ChatFacts,
+    pools: ReadonlyMap<Id, PoolView>,
+    known?: MemberView,
+  ) {
     const { state, replaces, copies, threads } = facts;
     const { userId } = facts.partner;
     const whispered = threads

@@ -1,6 +1,6 @@
 // Declares the actions that diagnose why something does not work.
 
-import type { Acted } from '../../engine/feature.ts';
+import type { AsyncActionResult } from '../../engine/feature.ts';
 import { onDevice } from '../../engine/feature.ts';
 import type { ConnectionReport } from './connection-report.ts';
 
@@ -8,8 +8,8 @@ export const doctor = {
   name: 'doctor',
   actions: {
     /** Measures this device's network and connections, which takes some seconds. */
-    checkConnection: onDevice<() => Acted<ConnectionReport>>(),
+    checkConnection: onDevice<() => AsyncActionResult<ConnectionReport>>(),
     /** Returns the engine's latest errors and warnings, one line each, newest last. The lines contain no content and no keys. */
-    recentFailures: onDevice<() => Acted<readonly string[]>>(),
+    recentFailures: onDevice<() => AsyncActionResult<readonly string[]>>(),
   },
 } as const;

@@ -89,7 +89,7 @@ export function peerFinding(peer: MeasuredPeer): PeerFinding {
     ...base,
     tone: relayed || hasHighLoss ? 'fair' : 'good',
     ...worded({
-      words: relayed ? say('peer.relayed') : directWay(after),
+      words: relayed ? say('peer.relayed') : directPathText(after),
       help: hasHighLoss ? say('peer.lossy') : undefined,
     }),
     relayed,
@@ -100,7 +100,7 @@ export function peerFinding(peer: MeasuredPeer): PeerFinding {
   };
 }
 
-function directWay({ own, other, ipv6, isOtherPrivate }: PathMeasurement): Text {
+function directPathText({ own, other, ipv6, isOtherPrivate }: PathMeasurement): Text {
   if (ipv6 === true) return say('peer.directIpv6');
   if (own === undefined || other === undefined) return say('peer.direct');
   if (own === 'host' && other === 'host') return say('peer.directLocal');

@@ -3,7 +3,7 @@
 
 import { map, oneOf, type Schema, uint } from '@rockpool/protocol';
 import { failuresOf } from '../../base/result.ts';
-import type { Acted } from '../../engine/feature.ts';
+import type { AsyncActionResult } from '../../engine/feature.ts';
 import { forPrograms, inPool } from '../../engine/feature.ts';
 import { anyText, flag } from '../../engine/input.ts';
 import type { Id, PersonView, TextEntry } from '../../view/entries.ts';
@@ -170,7 +170,7 @@ export interface EventOptions extends PollOptions {
   readonly copyOf?: Id;
 }
 
-type Planned = Acted<{ readonly entryId: Id }>;
+type Planned = AsyncActionResult<{ readonly entryId: Id }>;
 
 export const events = {
   name: 'events',
@@ -186,32 +186,37 @@ export const events = {
      */
     editEvent: forPrograms(
       ['entry', plan],
-      inPool<(poolId: Id, entryId: Id, plan: EventPlan) => Acted>(),
+      inPool<(poolId: Id, entryId: Id, plan: EventPlan) => AsyncActionResult>(),
     ),
     /** Moves or cancels one date of a series. */
     changeEventDate: forPrograms(
       ['entry', anyText, map({}, { start: text, end: text, isCancelled: flag })],
-      inPool<(poolId: Id, entryId: Id, date: string, change: DateChange) => Acted>(),
+      inPool<(poolId: Id, entryId: Id, date: string, change: DateChange) => AsyncActionResult>(),
     ),
     /** Cancels all dates for good. */
-    cancelEvent: forPrograms(['entry'], inPool<(poolId: Id, entryId: Id) => Acted>()),
+    cancelEvent: forPrograms(['entry'], inPool<(poolId: Id, entryId: Id) => AsyncActionResult>()),
     /** `none` withdraws the answer. Without `date`, the answer is for the next date. */
     answerEvent: forPrograms(
       ['entry', oneOf(...ANSWERS, 'none'), text],
-      inPool<(poolId: Id, entryId: Id, answer: EventAnswer | 'none', date?: string) => Acted>(),
+      inPool<
+        (poolId: Id, entryId: Id, answer: EventAnswer | 'none', date?: string) => AsyncActionResult
+      >(),
     ),
     /** Notifies the members who have not answered for the next date. */
-    remindOfEvent: forPrograms(['entry'], inPool<(poolId: Id, entryId: Id) => Acted>()),
+    remindOfEvent: forPrograms(['entry'], inPool<(poolId: Id, entryId: Id) => AsyncActionResult>()),
     /** Lists the upcoming dates of all events, soonest first. The default limit is 100. */
     listEvents: forPrograms(
       [optional(uint())],
-      inPool<(poolId: Id, limit?: number) => Acted<DateList>>(),
+      inPool<(poolId: Id, limit?: number) => AsyncActionResult<DateList>>(),
     ),
     eventAttendance: forPrograms(
       ['entry'],
-      inPool<(poolId: Id, entryId: Id) => Acted<Attendance>>(),
+      inPool<(poolId: Id, entryId: Id) => AsyncActionResult<Attendance>>(),
     ),
     /** Resolves with the text of an iCalendar file. */
-    eventCalendar: forPrograms(['entry'], inPool<(poolId: Id, entryId: Id) => Acted<string>>()),
+    eventCalendar: forPrograms(
+      ['entry'],
+      inPool<(poolId: Id, entryId: Id) => AsyncActionResult<string>>(),
+    ),
   },
 } as const;

@@ -50,16 +50,16 @@ export function calendarFile(event: Event, uid: string, nowMs: number): string {
   return lines.map((line) => `${folded(line)}\r\n`).join('');
 }
 
-const digits = (clock: string) => clock.replace(/[-:]/g, '');
-const utc = (timeMs: number) => `${digits(new Date(timeMs).toISOString().slice(0, 19))}Z`;
+const compactTime = (clock: string) => clock.replace(/[-:]/g, '');
+const utc = (timeMs: number) => `${compactTime(new Date(timeMs).toISOString().slice(0, 19))}Z`;
 /** A zone may be an offset such as `+03:00`. Its colon is removed, because it would end the TZID parameter. */
 const zoneId = (zone: string) => zone.replace(':', '');
 
 /** Only a series is written with its zone, so that it keeps its local hour when the clocks change. */
 function timeLine(name: string, clock: string, { plan: { zone, repeat } }: Event): string {
-  if (isDay(clock)) return `${name};VALUE=DATE:${digits(clock)}`;
+  if (isDay(clock)) return `${name};VALUE=DATE:${compactTime(clock)}`;
   if (repeat === undefined) return `${name}:${utc(timeMsOf(clock, zone))}`;
-  return `${name};TZID=${zoneId(zone)}:${digits(clock)}00`;
+  return `${name};TZID=${zoneId(zone)}:${compactTime(clock)}00`;
 }
 
 /** A monthly RRULE skips the months that lack its day, so the dates in those months are added one by one. */
@@ -67,7 +67,7 @@ function ruleLines(event: Event, slots: readonly Slot[]): string[] {
   const { repeat, start, zone } = event.plan;
   if (repeat === undefined) return [];
   const last = slots.at(-1)?.start ?? start;
-  const until = isDay(last) ? digits(last) : utc(timeMsOf(`${last.slice(0, 10)}T23:59`, zone));
+  const until = isDay(last) ? compactTime(last) : utc(timeMsOf(`${last.slice(0, 10)}T23:59`, zone));
   const rule = `RRULE:FREQ=${repeat.toUpperCase()};UNTIL=${until}`;
   const dayInMonth = (clock: string) => clock.slice(8, 10);
   if (repeat === 'weekly') return [rule];
@@ -86,11 +86,11 @@ function alarm(title: string, { start }: Times): string[] {
 /** Lists each change of the zone's offset around the sorted `starts`, because `Intl` does not expose the zone's rules. */
 function zoneLines(zone: string, starts: readonly string[]): string[] {
   const offset = (ms: number) =>
-    (ms < 0 ? '-' : '+') + digits(clockAt(Math.abs(ms)).slice(-'00:00'.length));
+    (ms < 0 ? '-' : '+') + compactTime(clockAt(Math.abs(ms)).slice(-'00:00'.length));
   const observance = (atMs: number, from: number, to: number) => {
     const name = to > offsetMs(atMs + HALF_YEAR_MS, zone) || to > from ? 'DAYLIGHT' : 'STANDARD';
     return [
-      ...[`BEGIN:${name}`, `DTSTART:${digits(clockAt(atMs + from))}00`],
+      ...[`BEGIN:${name}`, `DTSTART:${compactTime(clockAt(atMs + from))}00`],
       ...[`TZOFFSETFROM:${offset(from)}`, `TZOFFSETTO:${offset(to)}`, `END:${name}`],
     ];
   };
@@ -101,18 +101,19 @@ function zoneLines(zone: string, starts: readonly string[]): string[] {
   const lines = observance(firstMs, from, from);
   for (let ms = firstMs; ms < lastMs; ms += stepMs) {
     const to = offsetMs(ms + stepMs, zone);
-    if (to !== from) lines.push(...observance(changeBetween(ms, ms + stepMs, zone), from, to));
+    if (to !== from)
+      lines.push(...observance(offsetChangeBetween(ms, ms + stepMs, zone), from, to));
     from = to;
   }
   return ['BEGIN:VTIMEZONE', `TZID:${zoneId(zone)}`, ...lines, 'END:VTIMEZONE'];
 }
 
-function changeBetween(beforeMs: number, afterMs: number, zone: string): number {
+function offsetChangeBetween(beforeMs: number, afterMs: number, zone: string): number {
   const halfMs = Math.floor((afterMs - beforeMs) / 2 / MINUTE_MS) * MINUTE_MS;
   if (halfMs === 0) return afterMs;
   return offsetMs(beforeMs + halfMs, zone) === offsetMs(beforeMs, zone)
-    ? changeBetween(beforeMs + halfMs, afterMs, zone)
-    : changeBetween(beforeMs, beforeMs + halfMs, zone);
+    ? offsetChangeBetween(beforeMs + halfMs, afterMs, zone)
+    : offsetChangeBetween(beforeMs, beforeMs + halfMs, zone);
 }
 
 function textLines(fields: Readonly<Record<string, string | undefined>>): string[] {

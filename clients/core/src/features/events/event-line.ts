@@ -1,10 +1,10 @@
 // [CON-17] Formats and parses an event as one line of text. The line is the question of the event's poll, and also the
 // text of a forwarded copy or of a reminder or change notice. The functions are pure.
 
-import { isClock, isDay, isZone, timeMsOf } from './zones.ts';
+import { isDay, isValidLocalTime, isZone, timeMsOf } from './zones.ts';
 
 /** The command line prints these prefixes as they are, whereas the web page translates them. */
-const OPENINGS = {
+const LINE_PREFIXES = {
   planned: '📅 ',
   reminder: '⏰ Reminder: ',
   changed: '🔄 Changed: ',
@@ -13,9 +13,10 @@ const OPENINGS = {
   seriesChanged: '🔄 All dates changed: ',
   seriesCancelled: '🚫 All dates cancelled: ',
 } as const;
-const REST = /^(.+?) · (?:(\d[\d :-]+) → )?(\d[\d :-]+) \(([^\s)]+)\)(?: · (.+))?$/u;
+const AFTER_PREFIX_PATTERN =
+  /^(.+?) · (?:(\d[\d :-]+) → )?(\d[\d :-]+) \(([^\s)]+)\)(?: · (.+))?$/u;
 
-export type LineKind = keyof typeof OPENINGS;
+export type LineKind = keyof typeof LINE_PREFIXES;
 
 export interface EventLine {
   readonly kind: LineKind;
@@ -31,21 +32,22 @@ export function textOfLine({ kind, title, start, before, zone, place }: EventLin
   const time = (before ? `${before} → ${start}` : start).replaceAll('T', ' ');
   // The separator is replaced in the title, or else part of a title could be parsed as the time.
   const parts = [title.replaceAll('·', '-'), `${time} (${zone})`, place];
-  return OPENINGS[kind] + parts.filter(Boolean).join(' · ');
+  return LINE_PREFIXES[kind] + parts.filter(Boolean).join(' · ');
 }
 
-export const isReminderText = (text: string) => text.startsWith(OPENINGS.reminder);
+export const isReminderText = (text: string) => text.startsWith(LINE_PREFIXES.reminder);
 
 /** Parses an event's line, and returns undefined for any other text. */
-export function lineInText(text: string): EventLine | undefined {
-  const kinds = Object.keys(OPENINGS) as LineKind[];
-  const kind = kinds.find((it) => text.startsWith(OPENINGS[it]));
+export function parseEventLine(text: string): EventLine | undefined {
+  const kinds = Object.keys(LINE_PREFIXES) as LineKind[];
+  const kind = kinds.find((it) => text.startsWith(LINE_PREFIXES[it]));
   if (kind === undefined) return undefined;
   const [, title = '', earlier, time = '', zone = '', place] =
-    REST.exec(text.slice(OPENINGS[kind].length)) ?? [];
+    AFTER_PREFIX_PATTERN.exec(text.slice(LINE_PREFIXES[kind].length)) ?? [];
   const start = time.replace(' ', 'T');
   const before = earlier?.replace(' ', 'T');
-  const isValid = isClock(start) && (kind === 'moved' ? isClock(before ?? '') : !before);
+  const isValid =
+    isValidLocalTime(start) && (kind === 'moved' ? isValidLocalTime(before ?? '') : !before);
   if (!isValid || !isZone(zone)) return undefined;
   return {
     kind,
@@ -80,7 +82,7 @@ export interface LineWords {
 
 /** Returns the line in the reader's language, or undefined if the text is not an event's line. */
 export function lineInWords(text: string, { locale, templates }: LineWords): string | undefined {
-  const line = lineInText(text);
+  const line = parseEventLine(text);
   if (line === undefined) return undefined;
   const { kind, title, start, before = start, zone } = line;
   return templates[kind].replace(/\{(title|time|before)\}/g, (_slot, name) =>

@@ -2,7 +2,7 @@
 
 import { toHex } from '@rockpool/protocol';
 import { type ActionResult, succeeded } from '../../base/result.ts';
-import type { Acted, DevicePluginOf } from '../../engine/feature.ts';
+import type { AsyncActionResult, DevicePluginOf } from '../../engine/feature.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import { prepareMessage } from '../../pool/write-message.ts';
 import type { RecordContent } from '../../records/logs/compose-records.ts';
@@ -17,7 +17,7 @@ import { DATES_LISTED, REMINDER_PAUSE_MS } from './limits.ts';
 import { attendanceOf, listDates } from './listing.ts';
 import { type EventEntry, OPTIONS, PoolEvents } from './pool-events.ts';
 import {
-  areTimes,
+  areValidTimes,
   changesInCopy,
   cleanPlan,
   isComing,
@@ -34,7 +34,7 @@ interface Pool {
   readonly events: PoolEvents;
 }
 
-interface Found extends Pool {
+interface FoundEvent extends Pool {
   readonly entry: EventEntry;
   /** `of` is the id of the event's record. */
   readonly of: Uint8Array;
@@ -46,8 +46,9 @@ export function start(): DevicePluginOf<typeof events, OpenPool> {
       const pool = { openPool, events: new PoolEvents(openPool) };
       // The actions are queued, because the second of two quick taps must see what the first has written.
       const queue = openPool.scope.queue();
-      const at = <T>(entryId: Id, run: (found: Found) => Acted<T>) => withEvent(pool, entryId, run);
-      const organize = (entryId: Id, run: (found: Found) => Acted) =>
+      const at = <T>(entryId: Id, run: (found: FoundEvent) => AsyncActionResult<T>) =>
+        withEvent(pool, entryId, run);
+      const organize = (entryId: Id, run: (found: FoundEvent) => AsyncActionResult) =>
         queue.run(() =>
           at(entryId, async (found) =>
             found.entry.mine || openPool.isOwner ? run(found) : failed('EVENT_NOT_OWN'),
@@ -86,13 +87,17 @@ export function start(): DevicePluginOf<typeof events, OpenPool> {
   };
 }
 
-async function find(pool: Pool, entryId: Id): Promise<Found | undefined> {
+async function find(pool: Pool, entryId: Id): Promise<FoundEvent | undefined> {
   const { entry, record } = await pool.openPool.message(entryId);
   if (entry?.kind !== 'text' || !entry.event || !record) return undefined;
   return { ...pool, entry: entry as EventEntry, of: record.id };
 }
 
-async function withEvent<T>(pool: Pool, entryId: Id, run: (found: Found) => Acted<T>): Acted<T> {
+async function withEvent<T>(
+  pool: Pool,
+  entryId: Id,
+  run: (found: FoundEvent) => AsyncActionResult<T>,
+): AsyncActionResult<T> {
   const found = await find(pool, entryId);
   return found ? run(found) : failed('EVENT_UNKNOWN');
 }
@@ -140,7 +145,11 @@ async function planEvent(pool: Pool, typed: EventPlan, { copyOf, ...options }: E
   ]);
 }
 
-async function answer(found: Found, given: EventAnswer | 'none', chosen?: string): Acted {
+async function answer(
+  found: FoundEvent,
+  given: EventAnswer | 'none',
+  chosen?: string,
+): AsyncActionResult {
   const { openPool, events, entry, of } = found;
   const { event } = entry;
   const date = chosen ?? event.next.date;
@@ -154,7 +163,10 @@ async function answer(found: Found, given: EventAnswer | 'none', chosen?: string
   return succeeded();
 }
 
-async function whoAnswered({ events, entry, of }: Found, slots: readonly Slot[]): Promise<Id[]> {
+async function whoAnswered(
+  { events, entry, of }: FoundEvent,
+  slots: readonly Slot[],
+): Promise<Id[]> {
   const byDate = await events.answers(entry, of, slots);
   return slots.flatMap(({ date }) => [...(byDate.get(date)?.keys() ?? [])]);
 }
@@ -164,11 +176,11 @@ async function whoAnswered({ events, entry, of }: Found, slots: readonly Slot[])
  * page cannot leave one without the other.
  */
 async function announce(
-  found: Found,
+  found: FoundEvent,
   line: EventLine,
   slots: readonly Slot[],
   change: RecordContent,
-): Acted {
+): AsyncActionResult {
   const { openPool, entry } = found;
   const mentions = await whoAnswered(found, slots);
   const write = await prepareMessage(openPool, {
@@ -180,13 +192,13 @@ async function announce(
   return sent.ok ? succeeded() : sent;
 }
 
-function comingSlots({ events, entry: { id, event } }: Found): readonly Slot[] {
+function comingSlots({ events, entry: { id, event } }: FoundEvent): readonly Slot[] {
   const isOpen = (it: Slot) =>
     it.date === event.next.date || isComing(it, event.plan.zone, events.nowMs);
   return events.slots(id, event).filter(isOpen);
 }
 
-async function edit(found: Found, typed: EventPlan): Acted {
+async function edit(found: FoundEvent, typed: EventPlan): AsyncActionResult {
   const { events, entry, of } = found;
   if (entry.event.isCancelled) return failed('EVENT_CANCELLED');
   const result = validatedPlan(events, typed, entry.timeMs);
@@ -205,7 +217,7 @@ async function edit(found: Found, typed: EventPlan): Acted {
   return announce(found, { ...plan, start, kind }, comingSlots(found), change);
 }
 
-async function changeDate(found: Found, date: string, given: DateChange): Acted {
+async function changeDate(found: FoundEvent, date: string, given: DateChange): AsyncActionResult {
   const { events, entry, of } = found;
   const { plan, changes, isCancelled } = entry.event;
   if (isCancelled) return failed('EVENT_CANCELLED');
@@ -213,7 +225,7 @@ async function changeDate(found: Found, date: string, given: DateChange): Acted 
   if (planned === undefined) return failed('EVENT_UNKNOWN');
   const { start, end } = given;
   const typed = start === undefined ? undefined : { start, ...(end && { end }) };
-  if (typed ? !areTimes(typed) : end) return failed('EVENT_INVALID');
+  if (typed ? !areValidTimes(typed) : end) return failed('EVENT_INVALID');
   // Times that equal the plan's are not stored, so that the date follows later edits of the series.
   const times = start === planned.start && typed?.end === planned.end ? undefined : typed;
   const lastDay = events.lastDayOf(plan.zone, entry.timeMs);
@@ -234,7 +246,7 @@ async function changeDate(found: Found, date: string, given: DateChange): Acted 
   );
 }
 
-async function cancel(found: Found): Acted {
+async function cancel(found: FoundEvent): AsyncActionResult {
   const { openPool, entry, of } = found;
   const { plan, next, isCancelled } = entry.event;
   if (isCancelled) return succeeded();
@@ -247,7 +259,7 @@ async function cancel(found: Found): Acted {
   return succeeded();
 }
 
-async function remind({ openPool, events, entry, of }: Found): Acted {
+async function remind({ openPool, events, entry, of }: FoundEvent): AsyncActionResult {
   const { plan, next } = entry.event;
   if (next.isCancelled) return failed('EVENT_CANCELLED');
   // The answers are read explicitly, because the entry may not include them yet.

@@ -1,9 +1,9 @@
 // Exports what a client needs to show and edit events without loading the engine.
 
-export { type LineWords, lineInText, lineInWords, startInWords } from './event-line.ts';
+export { type LineWords, lineInWords, parseEventLine, startInWords } from './event-line.ts';
 export { DATES_LISTED, NOTES_BYTES_MAX, PLACE_BYTES_MAX, TITLE_BYTES_MAX } from './limits.ts';
 export {
-  areTimes,
+  areValidTimes,
   cleanPlan,
   lastDayOf,
   losesDates,
@@ -16,12 +16,12 @@ export {
 } from './schedule.ts';
 export {
   clockAt,
-  clockIn,
   clockMs,
   DAY_MS,
   dayOf,
-  isClock,
   isDay,
+  isValidLocalTime,
+  localTimeIn,
   offsetMs,
   timeMsOf,
 } from './zones.ts';

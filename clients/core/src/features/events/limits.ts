@@ -11,8 +11,8 @@ export const DATES_MAX = 530;
  * This many of a person's newest edits of an event are remembered. The last one is not enough: if the person was not
  * allowed to write at that time, an earlier edit applies.
  */
-export const PLANS_KEPT = 16;
-export const LENGTH_MAX_MS = 366 * 24 * 3600 * 1000;
+export const EDITS_REMEMBERED = 16;
+export const EVENT_DURATION_MAX_MS = 366 * 24 * 3600 * 1000;
 /** An event without an end stays listed for this long after its start, because latecomers still need its location. */
 export const LISTED_WITHOUT_END_MS = 6 * 3600 * 1000;
 /** By default this many dates are listed. They fit into one response of the agent, even with the longest locations. */

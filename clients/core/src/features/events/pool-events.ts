@@ -16,19 +16,19 @@ import type { Aggregations, Id, TextEntry } from '../../view/entries.ts';
 import type { Poll } from '../polls/api.ts';
 import type { DateChange, EventAnswer, EventDate, EventPlan, PlannedEvent } from './api.ts';
 import { ANSWERS, type Schedule } from './api.ts';
-import { lineInText, textOfLine } from './event-line.ts';
-import { DATES_MAX, END_CHECK_MS, PLANS_KEPT } from './limits.ts';
+import { parseEventLine, textOfLine } from './event-line.ts';
+import { DATES_MAX, EDITS_REMEMBERED, END_CHECK_MS } from './limits.ts';
 import {
-  areTimes,
+  areValidTimes,
   cleanPlan,
+  cutToRetention,
   isComing,
   lastDayOf,
   overMsOf,
   type Slot,
   slotsOf,
-  withinTimeLimit,
 } from './schedule.ts';
-import { clockMs, DAY_MS, dayOf, isClock, timeMsOf } from './zones.ts';
+import { clockMs, DAY_MS, dayOf, isValidLocalTime, timeMsOf } from './zones.ts';
 
 /** An event's poll has these options. They are recognised by their emoji, so the words may be in any language. */
 export const OPTIONS = ['✅ Yes', '❔ Maybe', '❌ No'] as const;
@@ -43,10 +43,10 @@ export class PoolEvents {
   readonly #openPool: OpenPool;
   readonly #kinds = relationKinds(
     () => this.nowMs,
-    (id, date) => this.#months.has(`${id}/${monthOf(date)}`),
+    (id, date) => this.#loadedMonths.has(`${id}/${monthOf(date)}`),
   );
   /** The map has the months whose answers are in memory or being read. Each key is the event's id in hex and the month. */
-  readonly #months = new Map<string, Promise<void>>();
+  readonly #loadedMonths = new Map<string, Promise<void>>();
   /** Caches each series' dates. Every answer rebuilds its event, and computing a long series takes a millisecond. */
   readonly #slots = new Map<Id, { readonly basis: string; readonly slots: readonly Slot[] }>();
   #storedPolls: Promise<void> | undefined;
@@ -61,7 +61,7 @@ export class PoolEvents {
     return this.#openPool.deps.session.nowMs();
   }
 
-  readonly #isKept = ({ event, isUnpermitted }: Aggregations) =>
+  readonly #isUpcoming = ({ event, isUnpermitted }: Aggregations) =>
     event !== undefined && !isUnpermitted && event.overMs > this.nowMs;
 
   get aggregator(): Aggregator {
@@ -70,27 +70,29 @@ export class PoolEvents {
       fields: ['event', 'shortText'],
       followsMembers: true,
       aggregate: (message) => this.#aggregate(message),
-      keeps: this.#isKept,
+      keeps: this.#isUpcoming,
     };
   }
 
   /** Returns the events that are not over. The array keeps its identity until the events change. */
   coming(): readonly EventEntry[] {
     this.#openPool.entries.aggregations.refresh();
-    const coming = this.#openPool.entries.aggregations.kept(this.#isKept) as readonly EventEntry[];
-    if (coming !== this.#checked) this.#awaitEnd(coming);
+    const coming = this.#openPool.entries.aggregations.kept(
+      this.#isUpcoming,
+    ) as readonly EventEntry[];
+    if (coming !== this.#checked) this.#scheduleEndCheck(coming);
     return coming;
   }
 
   /** No record says that a date is over, so a timer advances each event to its next date. */
-  #awaitEnd(coming: readonly EventEntry[]): void {
+  #scheduleEndCheck(coming: readonly EventEntry[]): void {
     const { scope, entries, changed } = this.#openPool;
     this.#checked = coming;
     this.#cancelCheck?.();
     if (coming.length === 0) return;
     const endMs = Math.min(...coming.map(({ event }) => overMsOf(event.next, event.plan.zone)));
     this.#cancelCheck = scope.after(Math.min(endMs - this.nowMs, END_CHECK_MS), () => {
-      if (endMs > this.nowMs) return this.#awaitEnd(coming);
+      if (endMs > this.nowMs) return this.#scheduleEndCheck(coming);
       entries.aggregations.outdateAll();
       changed();
     });
@@ -112,7 +114,7 @@ export class PoolEvents {
     const edited = edits.at(-1)?.value ?? { plan: asked };
     const schedule = {
       ...edited,
-      plan: withinTimeLimit(edited.plan, entry.timeMs, this.#openPool.rules.current.keptDays),
+      plan: cutToRetention(edited.plan, entry.timeMs, this.#openPool.rules.current.keptDays),
       firstDay: dayOf(asked.start),
       changes: Object.fromEntries(changes.map(({ value }) => [value.date, value.change])),
     };
@@ -212,20 +214,20 @@ export class PoolEvents {
   ): Promise<ReadonlyMap<string, Answers>> {
     const id = toHex(of);
     const later = slots.filter(({ date }) => date !== event.firstDay);
-    await Promise.all(later.map(({ date }) => this.#read(id, date)));
+    await Promise.all(later.map(({ date }) => this.#readMonth(id, date)));
     return this.#answersIn(this.#openPool.entries.aggregations.relationsAbout(id), poll, event);
   }
 
   #readSoon(id: string, date: string): void {
-    if (this.#months.has(`${id}/${monthOf(date)}`)) return;
+    if (this.#loadedMonths.has(`${id}/${monthOf(date)}`)) return;
     const log = logOf(this.#openPool.deps.platform, 'events');
-    log.spawn(this.#read(id, date), 'The answers to an event were not read.');
+    log.spawn(this.#readMonth(id, date), 'The answers to an event were not read.');
   }
 
-  #read(id: string, date: string): Promise<void> {
+  #readMonth(id: string, date: string): Promise<void> {
     const key = `${id}/${monthOf(date)}`;
     const read = async () => {
-      // This pause lets the month be added to `#months` before the store is read, or else an answer that arrives in
+      // This pause lets the month be added to `#loadedMonths` before the store is read, or else an answer that arrives in
       // between would be lost.
       await Promise.resolve();
       const { logs, entries, scope, changed } = this.#openPool;
@@ -238,12 +240,12 @@ export class PoolEvents {
       if (records.length > 0) changed();
     };
     const reading =
-      this.#months.get(key) ??
+      this.#loadedMonths.get(key) ??
       read().catch((cause: unknown) => {
-        this.#months.delete(key);
+        this.#loadedMonths.delete(key);
         throw cause;
       });
-    this.#months.set(key, reading);
+    this.#loadedMonths.set(key, reading);
     return reading;
   }
 
@@ -258,7 +260,7 @@ export class PoolEvents {
       const ids = polls.flatMap((it) => messageOf(it) ?? []).map(toHex);
       const show = async (id: string) => {
         const entry = await entries.stored.withId(id);
-        const line = entry?.kind === 'text' && lineInText(entry.text.split('\n')[0] ?? '');
+        const line = entry?.kind === 'text' && parseEventLine(entry.text.split('\n')[0] ?? '');
         const isLacking = line && entries.find(entry.id) === undefined;
         if (isLacking && isComing(line, line.zone, this.nowMs)) await entries.stored.show(id);
       };
@@ -279,10 +281,10 @@ function relationKinds(nowMs: () => number, isWanted: (id: string, date: string)
   return {
     plan: relationKind('event', {
       read({ date, ...body }): Pick<Schedule, 'plan' | 'startDate'> | undefined {
-        const plan = date === undefined || isClock(date) ? cleanPlan(body) : undefined;
+        const plan = date === undefined || isValidLocalTime(date) ? cleanPlan(body) : undefined;
         return plan && { plan, ...(date && { startDate: date }) };
       },
-      kept: PLANS_KEPT,
+      kept: EDITS_REMEMBERED,
       fetchesMessage: ({ value: { plan } }) => {
         const { start, end = start, until = start } = plan;
         return isAhead(clockMs(until) + clockMs(end) - clockMs(start));
@@ -292,7 +294,7 @@ function relationKinds(nowMs: () => number, isWanted: (id: string, date: string)
       read({ date, cancelled, start, end }): { date: string; change: DateChange } | undefined {
         const times = start === undefined ? undefined : { start, ...(end && { end }) };
         const change = { ...times, ...(cancelled === 1 && { isCancelled: true }) };
-        return times === undefined || areTimes(times) ? { date, change } : undefined;
+        return times === undefined || areValidTimes(times) ? { date, change } : undefined;
       },
       kept: DATES_MAX,
       subjectOf: ({ date }) => date,
@@ -309,7 +311,7 @@ function relationKinds(nowMs: () => number, isWanted: (id: string, date: string)
 /** Returns the plan in an event's poll, or undefined for any other poll. */
 function planInPoll({ question, options, isMultiple }: Poll): EventPlan | undefined {
   const hasAnswers = options.map(({ text }) => text[0]).join() === OPTIONS.map(([it]) => it).join();
-  const line = hasAnswers && !isMultiple ? lineInText(question) : undefined;
+  const line = hasAnswers && !isMultiple ? parseEventLine(question) : undefined;
   if (line?.kind !== 'planned') return undefined;
   const { title, start, zone, place } = line;
   return { title, start, zone, ...(place && { place }) };

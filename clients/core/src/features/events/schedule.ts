@@ -6,7 +6,7 @@ import { cleanLines } from '../../base/text/clean-text.ts';
 import type { DateChange, EventPlan, Schedule, Times } from './api.ts';
 import {
   DATES_MAX,
-  LENGTH_MAX_MS,
+  EVENT_DURATION_MAX_MS,
   LISTED_WITHOUT_END_MS,
   NOTES_BYTES_MAX,
   PLACE_BYTES_MAX,
@@ -14,13 +14,13 @@ import {
 } from './limits.ts';
 import {
   clockAt,
-  clockIn,
   clockMs,
   DAY_MS,
   dayOf,
-  isClock,
   isDay,
+  isValidLocalTime,
   isZone,
+  localTimeIn,
   timeMsOf,
 } from './zones.ts';
 
@@ -32,11 +32,16 @@ export interface Slot extends Times {
   readonly isCancelled: boolean;
 }
 
-export function areTimes({ start, end }: Times): boolean {
-  if (end === undefined) return isClock(start);
+export function areValidTimes({ start, end }: Times): boolean {
+  if (end === undefined) return isValidLocalTime(start);
   const lengthMs = clockMs(end) - clockMs(start);
   const isInOrder = isDay(start) ? isDay(end) && lengthMs >= 0 : !isDay(end) && lengthMs > 0;
-  return isClock(start) && isClock(end) && isInOrder && lengthMs <= LENGTH_MAX_MS;
+  return (
+    isValidLocalTime(start) &&
+    isValidLocalTime(end) &&
+    isInOrder &&
+    lengthMs <= EVENT_DURATION_MAX_MS
+  );
 }
 
 /** Returns the cleaned plan without empty fields, or undefined if the cleaned plan is invalid. */
@@ -56,24 +61,24 @@ export function cleanPlan(typed: EventPlan): EventPlan | undefined {
     fits(title, TITLE_BYTES_MAX) &&
     fits(place, PLACE_BYTES_MAX) &&
     fits(notes, NOTES_BYTES_MAX) &&
-    areTimes(plan) &&
+    areValidTimes(plan) &&
     isZone(zone) &&
-    (repeat === undefined ? !until : endsInTime(plan));
+    (repeat === undefined ? !until : hasValidUntil(plan));
   return isValid ? plan : undefined;
 }
 
-function endsInTime(plan: EventPlan): boolean {
+function hasValidUntil(plan: EventPlan): boolean {
   const { start, until = '' } = plan;
   const isBetween = dayOf(start) <= until && until < dayOf(nthStart(plan, DATES_MAX));
-  return isDay(until) && isClock(until) && isBetween;
+  return isDay(until) && isValidLocalTime(until) && isBetween;
 }
 
 /** Returns the last day on which a series can have a date, if the pool deletes the event's message after `keptDays`. */
 export function lastDayOf(zone: string, writtenMs: number, keptDays: number): string | undefined {
-  return keptDays > 0 ? dayOf(clockIn(writtenMs + (keptDays - 1) * DAY_MS, zone)) : undefined;
+  return keptDays > 0 ? dayOf(localTimeIn(writtenMs + (keptDays - 1) * DAY_MS, zone)) : undefined;
 }
 
-export function withinTimeLimit(plan: EventPlan, writtenMs: number, keptDays: number): EventPlan {
+export function cutToRetention(plan: EventPlan, writtenMs: number, keptDays: number): EventPlan {
   const until = lastDayOf(plan.zone, writtenMs, keptDays);
   return until && plan.until && until < plan.until ? { ...plan, until } : plan;
 }
@@ -81,7 +86,7 @@ export function withinTimeLimit(plan: EventPlan, writtenMs: number, keptDays: nu
 /** Returns whether the event would lose an upcoming date if the pool deleted its messages after `keptDays`. */
 export function losesDates(schedule: Schedule, writtenMs: number, keptDays: number, nowMs: number) {
   const { zone } = schedule.plan;
-  const plan = withinTimeLimit(schedule.plan, writtenMs, keptDays);
+  const plan = cutToRetention(schedule.plan, writtenMs, keptDays);
   const kept = new Set(plannedSlots({ ...schedule, plan }).map(({ date }) => date));
   const deletedMs = Math.max(nowMs, writtenMs + keptDays * DAY_MS);
   const isLost = ({ date, start }: Slot) => !kept.has(date) || timeMsOf(start, zone) > deletedMs;
@@ -235,7 +240,7 @@ export function changesInCopy(schedule: Schedule, plan: EventPlan, nowMs: number
 export function untilAfterMove(plan: EventPlan, start: string): string {
   const { until = '' } = plan;
   const firstDay = dayOf(plan.start);
-  if (plan.repeat === undefined || !isClock(start)) return until;
+  if (plan.repeat === undefined || !isValidLocalTime(start)) return until;
   const moved = { ...plan, start };
   const last = plannedSlots({ plan, firstDay }).length - 1 - datesSkipped(plan, start);
   const day = dayOf(nthStart(moved, last));

@@ -37,7 +37,7 @@ export function clockAt(ms: number, like = '2027-03-27T19:00'): string {
   return new Date(ms).toISOString().slice(0, like.length);
 }
 
-export function isClock(clock: string): boolean {
+export function isValidLocalTime(clock: string): boolean {
   const ms = /^[12]\d{3}-\d\d-\d\d(T\d\d:\d\d)?$/.test(clock) ? clockMs(clock) : Number.NaN;
   return !Number.isNaN(ms) && clockAt(ms, clock) === clock;
 }
@@ -61,6 +61,6 @@ export function timeMsOf(clock: string, zone: string): number {
   return [before, after].find((ms) => ms + offsetMs(ms, zone) === shownMs) ?? before;
 }
 
-export function clockIn(timeMs: number, zone: string): string {
+export function localTimeIn(timeMs: number, zone: string): string {
   return clockAt(timeMs + offsetMs(timeMs, zone));
 }

@@ -19,7 +19,7 @@ import { ANONYMOUS_SESSION_ANSWER_MS } from './limits.ts';
 import { LinkKey, type LinkPlatform } from './link-key.ts';
 import { SessionConnection } from './session-connection.ts';
 
-interface Read {
+interface PendingRead {
   readonly data: Bytes;
   received: number;
   resolve(data: Bytes | undefined): void;
@@ -35,7 +35,7 @@ export class AnonymousSession {
   readonly #key: LinkKey;
   readonly #id: Bytes;
   readonly #node: Promise<NodeConnection | undefined>;
-  readonly #reads: Read[] = [];
+  readonly #reads: PendingRead[] = [];
   #connection: SessionConnection | undefined;
   #settle: (result: ActionResult<AnonymousSessionHeader>) => void = () => {};
   /** The visitor gets this error if the session ends before it is open. */

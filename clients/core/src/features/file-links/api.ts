@@ -1,7 +1,7 @@
 // Declares file links, with which people without an account download a file from this device.
 
 import { failuresOf } from '../../base/result.ts';
-import type { Acted } from '../../engine/feature.ts';
+import type { AsyncActionResult } from '../../engine/feature.ts';
 import { onDevice } from '../../engine/feature.ts';
 import type { Id } from '../../view/entries.ts';
 
@@ -79,13 +79,15 @@ export const fileLinks = {
   actions: {
     /** The file must be complete on this device. While the link is valid, the file is not deleted to free space. */
     createFileLink:
-      onDevice<(poolId: Id, entryId: Id, options: FileLinkOptions) => Acted<FileLinkView>>(),
+      onDevice<
+        (poolId: Id, entryId: Id, options: FileLinkOptions) => AsyncActionResult<FileLinkView>
+      >(),
     /** Lists the working links of all the person's devices. */
-    fileLinks: onDevice<() => Acted<readonly FileLinkView[]>>(),
+    fileLinks: onDevice<() => AsyncActionResult<readonly FileLinkView[]>>(),
     /**
      * Revokes a link and ends the downloads that use it. If another device serves the link, the link ends once that
      * device is told.
      */
-    revokeFileLink: onDevice<(id: Id) => Acted>(),
+    revokeFileLink: onDevice<(id: Id) => AsyncActionResult>(),
   },
 } as const;

@@ -77,7 +77,7 @@ class OwnLinks {
     await this.endDead();
     const elsewhere = this.#shared.all().flatMap((shared) => {
       const { device, offeredMs: _, ...link } = shared;
-      const deviceId = this.#deviceInUse(device);
+      const deviceId = this.#currentDeviceId(device);
       if (this.here.has(link.id) || deviceId === undefined || deviceId === this.#thisDevice)
         return [];
       const state = this.#shared.isRevoked(link) && ({ isRevoked: true } as const);
@@ -135,7 +135,7 @@ class OwnLinks {
   }
 
   /** Returns undefined for a device that was removed or has expired, because nodes forward no visitor to such a device. */
-  #deviceInUse(device: Id): Id | undefined {
+  #currentDeviceId(device: Id): Id | undefined {
     const { openPools, session } = this.#engine;
     return openPools.get(this.#user)?.members.deviceInUse(device, session.nowMs());
   }

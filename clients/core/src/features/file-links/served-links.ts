@@ -72,7 +72,7 @@ export class ServedLinks {
   /** Returns the valid links, and the expired links that a visitor is still using. */
   list(): readonly FileLinkView[] {
     return this.#inUse()
-      .filter(hasFile)
+      .filter(isFileAvailable)
       .map((link) => this.viewOf(link));
   }
 
@@ -84,7 +84,7 @@ export class ServedLinks {
   async update(): Promise<void> {
     const inUse = this.#inUse();
     const changes = [...this.#links.values()].map((link) => {
-      const isRevoked = hasFile(link) && this.#shared.isRevoked(link);
+      const isRevoked = isFileAvailable(link) && this.#shared.isRevoked(link);
       return isRevoked || !inUse.includes(link) ? this.revoke(link.id) : this.#share(link);
     });
     await Promise.all(changes);
@@ -109,7 +109,7 @@ export class ServedLinks {
     if (!(lifeMs > 0 && lifeMs <= FILE_LINK_LIFE_MAX_MS)) return failed('FILE_LINK_LIFE');
     const file = await this.#open({ poolId, entryId });
     if (!file.ok) return file;
-    if (this.#valid().filter(hasFile).length >= FILE_LINKS_MAX)
+    if (this.#valid().filter(isFileAvailable).length >= FILE_LINKS_MAX)
       return failed('FILE_LINKS_TOO_MANY');
     await this.update();
     const { size, mediaType } = file.value;
@@ -174,7 +174,7 @@ export class ServedLinks {
     // A visitor sends a new WebRTC offer only if its connection has broken, which this side may not have noticed yet.
     for (const anonymousSession of [...this.#anonymousSessions.values()])
       if (equalBytes(anonymousSession.visitor, visitor)) anonymousSession.served.connection.close();
-    const file = hasFile(link) ? await this.#open(link) : failed('FILE_LINK_GONE');
+    const file = isFileAvailable(link) ? await this.#open(link) : failed('FILE_LINK_GONE');
     const paths = this.#engine.paths.current();
     const isBusy =
       this.#anonymousSessions.size >= ANONYMOUS_SESSIONS_MAX || !this.#mayRead(link, visitor);
@@ -184,7 +184,7 @@ export class ServedLinks {
     }
     const served = new ServedSession({
       ...{ platform, paths, send, id: connection, file: file.value },
-      mayRead: () => this.#mayRead(link, visitor) && this.#isHere(link),
+      mayRead: () => this.#mayRead(link, visitor) && this.#isFileComplete(link),
       onEnd: (isComplete) => {
         this.#anonymousSessions.delete(toHex(connection));
         if (isComplete)
@@ -229,7 +229,7 @@ export class ServedLinks {
    * Returns whether the file is still complete on this device. After a deletion it must not be read, because reading
    * would download it again.
    */
-  #isHere({ poolId, entryId }: FileLinkValue): boolean {
+  #isFileComplete({ poolId, entryId }: FileLinkValue): boolean {
     const { openPools, swarm } = this.#engine;
     return swarm.file(openPools.get(poolId)?.files.ofEntry(entryId)?.id ?? '')?.complete === true;
   }
@@ -249,7 +249,7 @@ export class ServedLinks {
 
   async #save(link: FileLinkValue): Promise<void> {
     this.#links.set(link.id, link);
-    const stored = this.#engine.writer[hasFile(link) ? 'put' : 'erase'](
+    const stored = this.#engine.writer[isFileAvailable(link) ? 'put' : 'erase'](
       this.#prefix + link.id,
       encodeCbor(link),
     );
@@ -258,7 +258,7 @@ export class ServedLinks {
 
   async #share(link: FileLinkValue): Promise<void> {
     const account = this.#engine.account();
-    if (!hasFile(link)) return this.#shared.end(link);
+    if (!isFileAvailable(link)) return this.#shared.end(link);
     if (account === undefined || this.#shared.get(link.id)?.downloads === link.downloads) return;
     const offer = this.#engine.openPools.get(link.poolId)?.entry(link.entryId);
     const offered = offer && { offeredMs: Math.floor(offer.timeMs) };
@@ -272,6 +272,6 @@ export class ServedLinks {
   }
 }
 
-function hasFile({ name }: FileLinkValue): boolean {
+function isFileAvailable({ name }: FileLinkValue): boolean {
   return name !== '';
 }

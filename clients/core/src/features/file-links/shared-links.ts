@@ -15,8 +15,8 @@ import type { Id } from '../../view/entries.ts';
 
 export const LINKS_SECTION = 'link';
 /** This number is added to a link's version when the link is revoked. It exceeds any link's number of downloads. */
-const REVOKED = 1_000_000_000;
-const ENDED = REVOKED + 1;
+const REVOKED_VERSION_OFFSET = 1_000_000_000;
+const ENDED_VERSION_OFFSET = REVOKED_VERSION_OFFSET + 1;
 
 const FIELDS = {
   v: oneOf(1),
@@ -62,7 +62,7 @@ export class SharedLinks {
 
   /** A link that has ended also counts as revoked. */
   isRevoked({ id, expiresMs }: FileLinkValue): boolean {
-    return this.#values.version(LINKS_SECTION, id) >= expiresMs + REVOKED;
+    return this.#values.version(LINKS_SECTION, id) >= expiresMs + REVOKED_VERSION_OFFSET;
   }
 
   share(link: SharedLink): Promise<void> {
@@ -71,11 +71,11 @@ export class SharedLinks {
 
   /** Asks the device that serves the link to end it. */
   revoke(link: SharedLink): Promise<void> {
-    return this.#raise(link, REVOKED, link);
+    return this.#raise(link, REVOKED_VERSION_OFFSET, link);
   }
 
   end(link: FileLinkValue): Promise<void> {
-    return this.#raise(link, ENDED);
+    return this.#raise(link, ENDED_VERSION_OFFSET);
   }
 
   #raise({ id, expiresMs }: FileLinkValue, state: number, value?: SharedLink): Promise<void> {

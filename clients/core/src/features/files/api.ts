@@ -4,7 +4,7 @@
 import { failuresOf } from '../../base/result.ts';
 import type { FileSettings } from '../../blocks/files/file-settings.ts';
 import type { FileSource, StreamSource } from '../../blocks/files/file-source.ts';
-import type { Acted } from '../../engine/feature.ts';
+import type { AsyncActionResult } from '../../engine/feature.ts';
 import { atOnce, inPool, onDevice } from '../../engine/feature.ts';
 import type { SendOptions } from '../../pool/write-message.ts';
 import type { Id } from '../../view/entries.ts';
@@ -173,63 +173,80 @@ export const files = {
             readonly preview?: FilePreview;
             readonly album?: AlbumPlace;
           },
-        ) => Acted<FileOffer>
+        ) => AsyncActionResult<FileOffer>
       >(),
     /**
      * Stores a client's metadata (`note`) for a file that is waiting to be sent, so that sending can resume after a
      * restart. The key must not contain a slash.
      */
-    keepOutgoing: onDevice<(poolId: Id, key: string, note: Uint8Array) => Acted>(IDEMPOTENT),
+    keepOutgoing:
+      onDevice<(poolId: Id, key: string, note: Uint8Array) => AsyncActionResult>(IDEMPOTENT),
     /** Stores the content of an outgoing file, or removes it if `content` is omitted. */
     keepOutgoingContent:
-      onDevice<(poolId: Id, key: string, content?: Uint8Array) => Acted>(IDEMPOTENT),
+      onDevice<(poolId: Id, key: string, content?: Uint8Array) => AsyncActionResult>(IDEMPOTENT),
     /** Stores an outgoing recording slice by slice while it grows, instead of `keepOutgoingContent`. */
     keepOutgoingSlice:
-      onDevice<(poolId: Id, key: string, index: number, slice: Uint8Array) => Acted>(IDEMPOTENT),
+      onDevice<(poolId: Id, key: string, index: number, slice: Uint8Array) => AsyncActionResult>(
+        IDEMPOTENT,
+      ),
     /** Lists the `note` of each outgoing file in all pools, in key order. */
     listOutgoing:
-      onDevice<() => Acted<readonly { poolId: Id; key: string; note: Uint8Array }[]>>(IDEMPOTENT),
+      onDevice<() => AsyncActionResult<readonly { poolId: Id; key: string; note: Uint8Array }[]>>(
+        IDEMPOTENT,
+      ),
     readOutgoingContent:
-      onDevice<(poolId: Id, key: string) => Acted<{ content?: Uint8Array }>>(IDEMPOTENT),
+      onDevice<(poolId: Id, key: string) => AsyncActionResult<{ content?: Uint8Array }>>(
+        IDEMPOTENT,
+      ),
     /** Erases an outgoing file's `note` and content. */
-    forgetOutgoing: onDevice<(poolId: Id, key: string) => Acted>(IDEMPOTENT),
+    forgetOutgoing: onDevice<(poolId: Id, key: string) => AsyncActionResult>(IDEMPOTENT),
     /**
      * Opens a complete file for reading in slices, for previews and for saving. With `isEarly` the file need not be
      * complete: a read then downloads only the blocks that it needs, and rejects if no device sends them.
      */
     openFile: inPool<
-      (poolId: Id, entryId: Id, options?: { readonly isEarly?: boolean }) => Acted<FileSource>
+      (
+        poolId: Id,
+        entryId: Id,
+        options?: { readonly isEarly?: boolean },
+      ) => AsyncActionResult<FileSource>
     >({ isLocal: true }),
     /** If the pool's view has `hasOlderFiles`, loads those into its `files`. They stay listed until the pool sleeps. */
-    readOlderFiles: inPool<(poolId: Id) => Acted>({ isLocal: true }),
+    readOlderFiles: inPool<(poolId: Id) => AsyncActionResult>({ isLocal: true }),
     /** Reads a file's preview, even if the file is too old to be in the view. Without a preview, the result is `{}`. */
-    readPreview: inPool<(poolId: Id, entryId: Id) => Acted<FilePreview>>({ isLocal: true }),
+    readPreview: inPool<(poolId: Id, entryId: Id) => AsyncActionResult<FilePreview>>({
+      isLocal: true,
+    }),
     /** Starts, continues or retries the download of a file. */
-    fetchFile: inPool<(poolId: Id, entryId: Id) => Acted>({ isLocal: true }),
+    fetchFile: inPool<(poolId: Id, entryId: Id) => AsyncActionResult>({ isLocal: true }),
     /** Stops a download until `fetchFile` is called. The blocks that have arrived are kept. */
-    pauseFile: inPool<(poolId: Id, entryId: Id) => Acted>({ isLocal: true }),
+    pauseFile: inPool<(poolId: Id, entryId: Id) => AsyncActionResult>({ isLocal: true }),
     /**
      * Cancels a download or deletes this device's copy, but never the original file on the person's disk. `fetchFile`
      * or a new offer downloads the file again. Fails if this device sent the file and nobody has received it yet. With
      * `keepsLastCopy`, also fails if this may be the last copy.
      */
     deleteFileHere: inPool<
-      (poolId: Id, entryId: Id, options?: { readonly keepsLastCopy?: boolean }) => Acted
+      (poolId: Id, entryId: Id, options?: { readonly keepsLastCopy?: boolean }) => AsyncActionResult
     >({ isLocal: true }),
     /** With `isKept`, downloads the file and protects it from being deleted to free space. */
-    keepFile: inPool<(poolId: Id, entryId: Id, isKept: boolean) => Acted>({ isLocal: true }),
+    keepFile: inPool<(poolId: Id, entryId: Id, isKept: boolean) => AsyncActionResult>({
+      isLocal: true,
+    }),
     /** Records in the history of transfers where the file was saved: a path, or the name that a browser gave the file. */
-    trackSaved: inPool<(poolId: Id, entryId: Id, savedAs: string) => Acted>({ isLocal: true }),
-    storage: onDevice<() => Acted<StorageView>>(),
+    trackSaved: inPool<(poolId: Id, entryId: Id, savedAs: string) => AsyncActionResult>({
+      isLocal: true,
+    }),
+    storage: onDevice<() => AsyncActionResult<StorageView>>(),
     /**
      * Lists the oldest last copies that use space on this device, for one pool or for all. `deleteFileHere` deletes
      * such a copy.
      */
-    lastCopies: onDevice<(poolId?: Id) => Acted<readonly LastCopy[]>>(),
+    lastCopies: onDevice<(poolId?: Id) => AsyncActionResult<readonly LastCopy[]>>(),
     /** Returns the same `settings` as `storage`, without the work of counting the files. */
-    fileSettings: onDevice<() => Acted<StorageView['settings']>>(),
+    fileSettings: onDevice<() => AsyncActionResult<StorageView['settings']>>(),
     /** Changes the given settings. `askAboveBytesByPool` is replaced as a whole. */
-    setFileSettings: onDevice<(settings: Partial<FileSettings>) => Acted>(),
+    setFileSettings: onDevice<(settings: Partial<FileSettings>) => AsyncActionResult>(),
     /**
      * Deletes the oldest files that are safe to delete, in one pool or in all, until `bytes` are freed or none is left.
      * With `withSent`, it then also deletes files that the person sent and another device has received, although that
@@ -237,7 +254,11 @@ export const files = {
      */
     freeUp:
       onDevice<
-        (bytes: number, poolId?: Id, withSent?: boolean) => Acted<{ readonly freedBytes: number }>
+        (
+          bytes: number,
+          poolId?: Id,
+          withSent?: boolean,
+        ) => AsyncActionResult<{ readonly freedBytes: number }>
       >(),
     /** Returns the latest files that the person's devices have sent and received, newest first. */
     transfers: atOnce<() => readonly Transfer[]>({ remote: 'own', otherwise: () => [] }),

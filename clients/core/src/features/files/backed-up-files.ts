@@ -6,14 +6,14 @@ import type { OpenPool } from '../../pool/open-pool.ts';
 import type { Id } from '../../view/entries.ts';
 
 export class BackedUpFiles {
-  readonly #spare: ReadonlyMap<OpenPool, ReadonlySet<Id>>;
+  readonly #backedUpEntryIds: ReadonlyMap<OpenPool, ReadonlySet<Id>>;
 
   constructor(openPools: ReadonlyMap<string, OpenPool>) {
     const joined = [...openPools.values()].filter(({ isMember }) => isMember);
     // "My devices" keeps all its files.
     const spareIn = (openPool: OpenPool) =>
       new Set(openPool.isOwn ? [] : namespacesOf(openPool).backup.spareFiles());
-    this.#spare = new Map(joined.map((openPool) => [openPool, spareIn(openPool)]));
+    this.#backedUpEntryIds = new Map(joined.map((openPool) => [openPool, spareIn(openPool)]));
   }
 
   /**
@@ -21,7 +21,7 @@ export class BackedUpFiles {
    * its files does not have that list yet.
    */
   async list(fileIds: readonly string[]): Promise<void> {
-    const due = [...this.#spare.keys()].filter(
+    const due = [...this.#backedUpEntryIds.keys()].filter(
       (openPool) =>
         !openPool.isOwn &&
         namespacesOf(openPool).backup.lacksListOfFiles &&
@@ -34,7 +34,8 @@ export class BackedUpFiles {
   has(fileId: string): boolean {
     const offers = this.#offersOf(fileId);
     return (
-      offers.length > 0 && offers.every(({ openPool, id }) => this.#spare.get(openPool)?.has(id))
+      offers.length > 0 &&
+      offers.every(({ openPool, id }) => this.#backedUpEntryIds.get(openPool)?.has(id))
     );
   }
 
@@ -60,7 +61,7 @@ export class BackedUpFiles {
   }
 
   #offersOf(fileId: string) {
-    return [...this.#spare.keys()].flatMap((openPool) =>
+    return [...this.#backedUpEntryIds.keys()].flatMap((openPool) =>
       Array.from(openPool.files.entriesOf(fileId), (id) => ({ openPool, id })),
     );
   }

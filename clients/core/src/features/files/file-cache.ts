@@ -18,9 +18,9 @@ import {
   CACHE_CHECK_MS,
   CACHE_FULL_TIMES,
   CACHE_GRACE_MS,
-  CACHE_WAKES_AFTER_MS,
-  CACHE_WAKES_AT_SHARE,
   LAST_COPIES_LISTED_MAX,
+  TRIM_AT_CHANGED_SHARE,
+  TRIM_DELAY_MAX_MS,
 } from './limits.ts';
 
 interface StoredFile {
@@ -91,19 +91,24 @@ export class FileCache {
   async view(): Promise<StorageView> {
     const { swarm, platform, openPools } = this.#engine;
     const [stored, freeBytes] = await Promise.all([
-      this.#withBackups(),
+      this.#storedFilesWithBackups(),
       platform.blobs.freeBytes(),
     ]);
     const pools = [...openPools.keys()]
-      .map((poolId) => ({ poolId, ...useOf(stored.filter((it) => it.pools.has(poolId))) }))
+      .map((poolId) => ({ poolId, ...storageUseOf(stored.filter((it) => it.pools.has(poolId))) }))
       .filter(({ files }) => files > 0)
       .sort((a, b) => b.bytes - a.bytes);
     const settings = swarm.settings.current;
-    return { ...useOf(stored), settings, pools, ...(freeBytes !== undefined && { freeBytes }) };
+    return {
+      ...storageUseOf(stored),
+      settings,
+      pools,
+      ...(freeBytes !== undefined && { freeBytes }),
+    };
   }
 
   async lastCopies(pool?: string): Promise<readonly LastCopy[]> {
-    return oldestFirst(await this.#withBackups(pool))
+    return oldestFirst(await this.#storedFilesWithBackups(pool))
       .flatMap(({ file, offer, standing, isNeeded, isBackedUp }) => {
         if (offer === undefined || isBackedUp || !isLastCopy(standing)) return [];
         const isOnlyHere = standing === 'only';
@@ -120,7 +125,7 @@ export class FileCache {
 
   async isLastCopy({ id }: SharedFile): Promise<boolean> {
     return this.withAllOffers(async () => {
-      await this.#allRead();
+      await this.#loadAllFiles();
       const { openPools } = this.#engine;
       if (!isLastCopy(new FileKeepers(openPools).standing(id))) return false;
       await new BackedUpFiles(openPools).list([id]);
@@ -146,7 +151,7 @@ export class FileCache {
    * has, each after a test download. Resolves to the number of bytes freed.
    */
   async freeUp(bytes: number, pool?: string, withSent = false): Promise<number> {
-    const stored = await this.#withBackups(pool);
+    const stored = await this.#storedFilesWithBackups(pool);
     const only = (wanted: Standing) => stored.filter(({ standing }) => standing === wanted);
     const sent = withSent ? only('first').filter(({ isSent }) => isSent) : [];
     const backedUp = stored.filter((it) => it.isBackedUp && isLastCopy(it.standing));
@@ -173,12 +178,12 @@ export class FileCache {
     if (overBytes === 0) await this.#setExcess(0);
     if (overBytes === 0 && !mayFetch) return;
     const last = this.#lastTrim;
-    const isSame = Math.abs(overBytes - last.overBytes) < cacheBytes * CACHE_WAKES_AT_SHARE;
+    const isSame = Math.abs(overBytes - last.overBytes) < cacheBytes * TRIM_AT_CHANGED_SHARE;
     const wakes =
       swarm.stored.hasUnread ||
       [...openPools.values()].some((it) => it.history.hasUnreadFiles) ||
       [...pools.values()].some((it) => it.summary?.memos.files?.hasOffers);
-    if (wakes && isSame && ms < last.ms + CACHE_WAKES_AFTER_MS) return this.checkSoon();
+    if (wakes && isSame && ms < last.ms + TRIM_DELAY_MAX_MS) return this.checkSoon();
     await this.withAllOffers(() => this.#trim());
     this.#lastTrim = { ms, overBytes: over() };
   }
@@ -187,9 +192,9 @@ export class FileCache {
     const { swarm, platform } = this.#engine;
     const { cacheBytes } = swarm.settings.current;
     await swarm.loadAll();
-    if (this.#haveDevicesChanged) await this.#fetchAsKeeper();
+    if (this.#haveDevicesChanged) await this.#refetchEvicted();
     if (bytesOf(swarm.files()) <= cacheBytes) return this.#setExcess(0);
-    const cached = (await this.#withBackups()).filter(countsForCache);
+    const cached = (await this.#storedFilesWithBackups()).filter(countsForCache);
     const excess = sizeOf(cached) - cacheBytes;
     // A file larger than the whole cache is deleted even if only a few other devices store it. But like any file, it
     // first stays for a grace period, so that the person has time to save it.
@@ -230,7 +235,7 @@ export class FileCache {
   }
 
   /** [FILE-22] Downloads evicted files again, as far as they fit, if a device that was meant to store them is gone. */
-  async #fetchAsKeeper(): Promise<void> {
+  async #refetchEvicted(): Promise<void> {
     const { swarm, openPools, platform } = this.#engine;
     this.#haveDevicesChanged = false;
     const dropped = swarm
@@ -238,7 +243,7 @@ export class FileCache {
       .filter(({ use, wanted, complete }) => use.wasSpare && !wanted && !complete);
     if (dropped.length === 0) return;
     const [stored, free = Number.POSITIVE_INFINITY] = await Promise.all([
-      this.#stored(),
+      this.#storedFiles(),
       platform.blobs.freeBytes(),
     ]);
     const kept = stored.filter((it) => countsForCache(it) && it.standing !== 'spare');
@@ -317,7 +322,7 @@ export class FileCache {
   }
 
   /** Waits until all open pools have read their files, because any pool may have pinned a file or rely on it. */
-  async #allRead(): Promise<void> {
+  async #loadAllFiles(): Promise<void> {
     const { openPools, replacing, swarm } = this.#engine;
     await replacing;
     await swarm.loadAll();
@@ -325,18 +330,18 @@ export class FileCache {
   }
 
   /** Works like `#storedFiles`, but first fetches the file lists of the backups that could affect the result. */
-  async #withBackups(pool?: string): Promise<readonly StoredFile[]> {
+  async #storedFilesWithBackups(pool?: string): Promise<readonly StoredFile[]> {
     const { swarm, openPools } = this.#engine;
-    await this.#allRead();
+    await this.#loadAllFiles();
     const received = swarm.files().filter(({ complete, use }) => complete && use.offers.size === 0);
     await new BackedUpFiles(openPools).list(received.map(({ id }) => id));
-    return this.#stored(pool);
+    return this.#storedFiles(pool);
   }
 
   /** Resolves to the stored files of `pool`, or of all pools if `pool` is omitted. */
-  async #stored(pool?: string): Promise<readonly StoredFile[]> {
+  async #storedFiles(pool?: string): Promise<readonly StoredFile[]> {
     const { swarm, openPools } = this.#engine;
-    await this.#allRead();
+    await this.#loadAllFiles();
     const keepers = new FileKeepers(openPools);
     const backups = new BackedUpFiles(openPools);
     const stored = new Map<string, StoredFile>();
@@ -381,7 +386,7 @@ function sizeOf(stored: readonly StoredFile[]): number {
   return bytesOf(stored.map(({ file }) => file));
 }
 
-function useOf(stored: readonly StoredFile[]): StorageUse {
+function storageUseOf(stored: readonly StoredFile[]): StorageUse {
   const unneeded = stored.filter(({ isNeeded }) => !isNeeded);
   const lastCopyBytes = sizeOf(unneeded.filter((it) => !it.isBackedUp && isLastCopy(it.standing)));
   const onlyHere = stored.filter((it) => !it.isBackedUp && it.standing === 'only');

@@ -2,9 +2,9 @@
 
 import { succeeded } from '../../base/result.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
-import type { Acted, DevicePluginOf, PoolPluginOf } from '../../engine/feature.ts';
+import type { AsyncActionResult, DevicePluginOf, PoolPluginOf } from '../../engine/feature.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
-import { basisOf } from '../../pool/sleep/summary.ts';
+import { summaryFingerprintOf } from '../../pool/sleep/summary.ts';
 import type { Id } from '../../view/entries.ts';
 import type { files } from './api.ts';
 import { failed } from './api.ts';
@@ -44,7 +44,7 @@ export function start(
     pool: (openPool, summary) => {
       if (
         summary?.memos.files?.hasOffers &&
-        summary.basis !== basisOf(engine.chains, openPool.ref, openPool.self.device)
+        summary.basis !== summaryFingerprintOf(engine.chains, openPool.ref, openPool.self.device)
       )
         cache.onChainsChanged();
       return poolPlugin(engine, openPool, cache, history);
@@ -72,7 +72,7 @@ function poolPlugin(
   history: TransferHistory,
 ): PoolPluginOf<typeof files> {
   const { swarm } = engine;
-  async function withFile(entryId: Id, run: (fileId: string) => unknown): Acted {
+  async function withFile(entryId: Id, run: (fileId: string) => unknown): AsyncActionResult {
     const file = openPool.files.ofEntry(entryId);
     if (file === undefined) return failed('MESSAGE_UNKNOWN');
     await run(file.id);

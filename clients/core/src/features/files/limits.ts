@@ -14,5 +14,5 @@ export const PREVIEW_IMAGES_PER_DAY_MAX = 500;
  * Trimming the cache wakes all sleeping pools that have files. So it is postponed until the excess has changed by this
  * share of the cache size, or TRIM_DELAY_MAX_MS has passed.
  */
-export const CACHE_WAKES_AT_SHARE = 0.05;
-export const CACHE_WAKES_AFTER_MS = 3_600_000;
+export const TRIM_AT_CHANGED_SHARE = 0.05;
+export const TRIM_DELAY_MAX_MS = 3_600_000;

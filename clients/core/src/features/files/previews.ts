@@ -6,7 +6,7 @@ import type { Preview } from '@rockpool/protocol/conversation';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import type { Aggregator, MessageWithRelations } from '../../pool/relations/aggregate-entry.ts';
 import { relationKind } from '../../pool/relations/relations.ts';
-import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
+import { entryId, positionOfEntry } from '../../records/logs/entry-id.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import { compareKeys, keyOf } from '../../records/timeline.ts';
 import type { Id } from '../../view/entries.ts';
@@ -39,7 +39,7 @@ export const previewAggregator: Aggregator = {
     // A file refers to its caption by sequence number. If the file's record was moved to a new log after a fork, that
     // number would name another message, so the caption is dropped.
     const hasCaption = caption !== undefined && message.origin.formerId === undefined;
-    const captionId = hasCaption && entryId(recordPlace(message.entry.id)[0], caption);
+    const captionId = hasCaption && entryId(positionOfEntry(message.entry.id)[0], caption);
     return {
       ...(facts && { preview: facts }),
       ...(place && { album: { ...place, ...(captionId && { captionId }) } }),
@@ -70,7 +70,7 @@ export function previewToSend(
     ...(album && {
       album: [fromHex(album.id) ?? new Uint8Array(0), album.index, album.count] as const,
     }),
-    ...(album?.captionId !== undefined && { caption: recordPlace(album.captionId)[1] }),
+    ...(album?.captionId !== undefined && { caption: positionOfEntry(album.captionId)[1] }),
   };
 }
 

@@ -22,7 +22,7 @@ import type { FeatureContext } from '../../engine/context.ts';
 import { leftPoolAtMs } from '../../engine/left-pools.ts';
 import type { SharedValues } from '../../identity/values/shared-values.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
-import { recordPlace } from '../../records/logs/entry-id.ts';
+import { positionOfEntry } from '../../records/logs/entry-id.ts';
 import type { FileEntry, Id } from '../../view/entries.ts';
 import type { Transfer } from './api.ts';
 
@@ -57,7 +57,7 @@ export class TransferHistory {
   readonly #scope: Scope;
   readonly #values: SharedValues;
   readonly #log: Log;
-  #wasRead = false;
+  #wasListed = false;
 
   constructor(engine: FeatureContext, scope: Scope, values: SharedValues) {
     this.#engine = engine;
@@ -73,8 +73,8 @@ export class TransferHistory {
   /** Returns the transfers, newest first. */
   list(): readonly Transfer[] {
     // The first call checks for deleted files, because a file may have been deleted before this start.
-    if (!this.#wasRead) this.forgetting.request();
-    this.#wasRead = true;
+    if (!this.#wasListed) this.forgetting.request();
+    this.#wasListed = true;
     return transfersOf(this.#values);
   }
 
@@ -97,7 +97,8 @@ export class TransferHistory {
     if (offeredMs <= (leftPoolAtMs(openPool) ?? -1)) return true;
     const mayBeSettled =
       !entry && openPool.history.hasUnreadFiles && offeredMs >= openPool.keeping.deletedBeforeMs;
-    if (mayBeSettled && (await openPool.logs.reader.isSettled(recordPlace(entryId)))) return false;
+    if (mayBeSettled && (await openPool.logs.reader.isSettled(positionOfEntry(entryId))))
+      return false;
     const record = await openPool.record(entryId);
     if (this.#scope.isClosed) return false;
     // [REC-11] This device recorded the transfer, so it once had the file's message at that log position. If it is not

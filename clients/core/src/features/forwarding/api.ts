@@ -2,7 +2,7 @@
 // describes the feature for users.
 
 import { failuresOf } from '../../base/result.ts';
-import type { Acted } from '../../engine/feature.ts';
+import type { AsyncActionResult } from '../../engine/feature.ts';
 import { inPool } from '../../engine/feature.ts';
 import type { SendOptions } from '../../pool/write-message.ts';
 import type { Id } from '../../view/entries.ts';
@@ -48,10 +48,10 @@ export const forwarding = {
         entryIds: readonly Id[],
         toPoolId: Id,
         options?: Pick<SendOptions, 'whisperTo' | 'sendId' | 'notifiesMe'>,
-      ) => Acted<{ readonly entryIds: readonly Id[] }>
+      ) => AsyncActionResult<{ readonly entryIds: readonly Id[] }>
     >({ isLocal: true }),
     /** Forwards one text or file to the person's own pool. */
-    saveEntry: inPool<(poolId: Id, entryId: Id) => Acted<{ readonly entryId: Id }>>({
+    saveEntry: inPool<(poolId: Id, entryId: Id) => AsyncActionResult<{ readonly entryId: Id }>>({
       isLocal: true,
     }),
   },

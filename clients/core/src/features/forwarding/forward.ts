@@ -4,14 +4,14 @@
 import { toHex } from '@rockpool/protocol';
 import { succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
-import type { Acted } from '../../engine/feature.ts';
+import type { AsyncActionResult } from '../../engine/feature.ts';
 import { pausedFailure } from '../../identity/chains/alarm.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import type { Message } from '../../pool/relations/aggregate-entry.ts';
 import { isTextOrFile } from '../../pool/relations/aggregate-entry.ts';
 import type { SendOptions, WriteMessage } from '../../pool/write-message.ts';
 import { prepareMessage, withSource } from '../../pool/write-message.ts';
-import { recordPlace } from '../../records/logs/entry-id.ts';
+import { positionOfEntry } from '../../records/logs/entry-id.ts';
 import { relation } from '../../records/logs/record-batch.ts';
 import type { FileEntry, Id, TextEntry } from '../../view/entries.ts';
 import type { AlbumPlace } from '../files/api.ts';
@@ -44,7 +44,7 @@ export async function forward(
     sendId,
     ...audience
   }: Pick<SendOptions, 'whisperTo' | 'sendId' | 'notifiesMe'> & { readonly isQuiet?: boolean } = {},
-): Acted<{ readonly entryIds: readonly Id[] }> {
+): AsyncActionResult<{ readonly entryIds: readonly Id[] }> {
   const isToOwn = engine.openPools.get(toPoolId)?.isOwn === true;
   const originals: Original[] = [];
   for (const entryId of new Set(entryIds)) {
@@ -77,7 +77,7 @@ export async function saveEntry(
   engine: FeatureContext,
   poolId: Id,
   entryId: Id,
-): Acted<{ readonly entryId: Id }> {
+): AsyncActionResult<{ readonly entryId: Id }> {
   const own = [...engine.openPools.values()].find(({ isOwn }) => isOwn);
   if (own === undefined) return failed('DEVICE_BORROWED');
   const result = await forward(engine, poolId, [entryId], own.id);
@@ -90,7 +90,7 @@ async function findOriginal(
   poolId: Id,
   entryId: Id,
   isToOwn: boolean,
-): Acted<Original> {
+): AsyncActionResult<Original> {
   const call = await engine.redirect({ action: 'saveEntry', poolId, args: [entryId] });
   if (!call.ok) return call;
   const openPool = await engine.sleep.use(call.value.poolId);
@@ -119,7 +119,7 @@ async function findTarget(
   original: Message,
   given: SendOptions,
   isQuiet: boolean,
-): Acted<Target> {
+): AsyncActionResult<Target> {
   // The copy mentions nobody, because the names in its text were meant for another pool.
   const call = await engine.redirect({
     action: 'sendText',
@@ -173,11 +173,11 @@ async function offerAgain(
   { openPool, whisperTo: to, write }: Target,
   place: AlbumPlace | undefined,
   captionId: Id | undefined,
-): Acted<{ readonly entryId: Id }> {
+): AsyncActionResult<{ readonly entryId: Id }> {
   const { swarm } = engine;
   // The file refers to its caption only if both or neither are whispers, because they must be in the same log. They
   // differ if a private chat has opened after the caption was sent and before the file is.
-  const isWhispered = (id: Id) => openPool.logs.isSecond(recordPlace(id)[0]);
+  const isWhispered = (id: Id) => openPool.logs.isSecond(positionOfEntry(id)[0]);
   const hasCaption = captionId !== undefined && isWhispered(captionId) === (to !== undefined);
   const album = place && { ...place, ...(hasCaption && { captionId }) };
   const preview = previewToSend(openPool, await readPreview(from, entry.id), album);

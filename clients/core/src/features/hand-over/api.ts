@@ -2,7 +2,7 @@
 
 import type { ActionResult } from '../../base/result.ts';
 import { failuresOf } from '../../base/result.ts';
-import type { Acted } from '../../engine/feature.ts';
+import type { AsyncActionResult } from '../../engine/feature.ts';
 import { onDevice } from '../../engine/feature.ts';
 
 /** For the kind `link`, the value is the fragment of a file link, without its `#`. */
@@ -64,6 +64,6 @@ export const handOver = {
   errors: ERRORS,
   actions: {
     /** Starts a hand-over. The other page must call `takeOver` with the code within two minutes. */
-    handOver: onDevice<(handed: Handed, events: HandOverEvents) => Acted<HandOver>>(),
+    handOver: onDevice<(handed: Handed, events: HandOverEvents) => AsyncActionResult<HandOver>>(),
   },
 } as const;

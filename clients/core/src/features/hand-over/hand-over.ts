@@ -18,14 +18,14 @@ import type { Handed, HandOver, HandOverEvents, handOver } from './api.ts';
 import { failed } from './api.ts';
 import { Meeting, MeetingEnded } from './meeting.ts';
 
-const KEYS = 'nearby';
+const KEY_PAIR_NAME = 'nearby';
 const INFO = utf8('rockpool/handover/v1');
 
 export function start(engine: FeatureContext): DevicePluginOf<typeof handOver> {
-  return { actions: { handOver: (handed, events) => give(engine, handed, events) } };
+  return { actions: { handOver: (handed, events) => startHandOver(engine, handed, events) } };
 }
 
-async function give(
+async function startHandOver(
   { platform, session, pairing }: FeatureContext,
   { kind, value }: Handed,
   events: HandOverEvents,
@@ -80,13 +80,13 @@ export async function takeOver(
     if (!met.ok)
       throw new MeetingEnded(met.code === 'LINK_UNKNOWN' ? 'NEARBY_CODE_UNKNOWN' : met.code);
     const { commit } = await meeting.receive('commit');
-    const { ecdh: key } = await keys.create(KEYS);
+    const { ecdh: key } = await keys.create(KEY_PAIR_NAME);
     await meeting.send({ step: 'key', key });
     const { contentHash } = await meeting.receive('reveal');
     if (!equalBytes(commit, handOverCommit(contentHash))) throw new MeetingEnded('NEARBY_LEFT');
     await meeting.confirm(() => events.confirm(handOverCheck(contentHash, key)));
     await meeting.send({ step: 'yes' });
-    const plain = await keys.open(KEYS, (await meeting.receive('sealed')).sealed, INFO);
+    const plain = await keys.open(KEY_PAIR_NAME, (await meeting.receive('sealed')).sealed, INFO);
     const content = plain && decodeHandedContent(plain);
     if (content?.ok === false && content.isNewer) throw new MeetingEnded('UPDATE_NEEDED');
     // Anybody can encrypt to this page's public key. Only the hash proves that this is the content for which the two

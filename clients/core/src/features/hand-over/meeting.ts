@@ -23,7 +23,7 @@ export class Meeting {
   readonly #clock: Clock;
   readonly #arrivals: Arrival[] = [];
   #connection: NodeConnection | undefined;
-  #end: Parameters<typeof failed>[0] | undefined;
+  #endReason: Parameters<typeof failed>[0] | undefined;
   #wake = () => {};
   #unbind = () => {};
 
@@ -49,7 +49,7 @@ export class Meeting {
 
   /** If the meeting has already ended, the first reason is kept. */
   end(code: Parameters<typeof failed>[0]): void {
-    this.#end ??= code;
+    this.#endReason ??= code;
     this.#wake();
   }
 
@@ -92,9 +92,10 @@ export class Meeting {
     const cancel = this.#clock.after(PAIRING_LIFE_MS, () => this.end('NEARBY_TIME_OVER'));
     try {
       for (;;) {
-        const found = this.#end === undefined || this.#end === 'NEARBY_LEFT' ? find() : undefined;
+        const found =
+          this.#endReason === undefined || this.#endReason === 'NEARBY_LEFT' ? find() : undefined;
         if (found !== undefined) return found;
-        if (this.#end !== undefined) throw new MeetingEnded(this.#end);
+        if (this.#endReason !== undefined) throw new MeetingEnded(this.#endReason);
         await new Promise<void>((resolve) => {
           this.#wake = resolve;
         });

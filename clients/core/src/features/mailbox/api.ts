@@ -1,7 +1,7 @@
 // Declares the mailbox, which delivers messages between devices that are never online together, through a server that
 // stores only ciphertext.
 
-import type { Acted } from '../../engine/feature.ts';
+import type { AsyncActionResult } from '../../engine/feature.ts';
 import { forPrograms, inPool } from '../../engine/feature.ts';
 import { flag } from '../../engine/input.ts';
 import type { Id } from '../../view/entries.ts';
@@ -21,6 +21,6 @@ export const mailbox = {
      * Lets an owner switch the mailbox on or off, also in the pool "My devices". Switching it off deletes what is
      * waiting there.
      */
-    setMailbox: forPrograms([flag], inPool<(poolId: Id, isOn: boolean) => Acted>()),
+    setMailbox: forPrograms([flag], inPool<(poolId: Id, isOn: boolean) => AsyncActionResult>()),
   },
 } as const;

@@ -2,7 +2,7 @@
 
 import { failed, succeeded } from '../../base/result.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
-import type { Acted, DevicePluginOf } from '../../engine/feature.ts';
+import type { AsyncActionResult, DevicePluginOf } from '../../engine/feature.ts';
 import { namespacesOf } from '../../mailbox/pool-namespaces.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import type { mailbox } from './api.ts';
@@ -19,7 +19,7 @@ export function start(
   };
 }
 
-async function set(openPool: OpenPool, isOn: boolean): Acted {
+async function set(openPool: OpenPool, isOn: boolean): AsyncActionResult {
   if (!openPool.isOwner) return failed('POOL_OWNERS_ONLY');
   await namespacesOf(openPool).mail.components.switch.set(isOn === true);
   return succeeded();

@@ -2,7 +2,7 @@
 // users.
 
 import { failuresOf } from '../../base/result.ts';
-import type { Acted } from '../../engine/feature.ts';
+import type { AsyncActionResult } from '../../engine/feature.ts';
 import { atOnce, inPool } from '../../engine/feature.ts';
 import type { SendOptions } from '../../pool/write-message.ts';
 import type { Id } from '../../view/entries.ts';
@@ -59,18 +59,27 @@ export const messages = {
     /** Resolves to the id of the new entry, which is omitted if the text is blank. */
     sendText:
       inPool<
-        (poolId: Id, text: string, options?: SendOptions) => Acted<{ readonly entryId?: Id }>
+        (
+          poolId: Id,
+          text: string,
+          options?: SendOptions,
+        ) => AsyncActionResult<{ readonly entryId?: Id }>
       >(),
     /** Edits a text that this person wrote. Its earlier versions stay visible. Whispers cannot be edited. */
     editText:
       inPool<
-        (poolId: Id, entryId: Id, text: string, options?: Pick<SendOptions, 'sendId'>) => Acted
+        (
+          poolId: Id,
+          entryId: Id,
+          text: string,
+          options?: Pick<SendOptions, 'sendId'>,
+        ) => AsyncActionResult
       >(),
     /**
      * Deletes a text or file on every device that can be reached. The author may delete it, and so may an owner unless
      * it is a whisper.
      */
-    retract: inPool<(poolId: Id, entryId: Id) => Acted>(),
+    retract: inPool<(poolId: Id, entryId: Id) => AsyncActionResult>(),
     /**
      * Returns whether the mailbox or a node has yet to accept something that the person sent on this device. Returns
      * undefined until that is known, and in a tab that does not run the engine.

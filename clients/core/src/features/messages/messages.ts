@@ -7,7 +7,7 @@ import { succeeded } from '../../base/result.ts';
 import { cleanLines, isBlank } from '../../base/text/clean-text.ts';
 import { foldersDeletedWith, isImported } from '../../blocks/folders/imported.ts';
 import type { FeatureContext } from '../../engine/context.ts';
-import type { Acted, DevicePluginOf } from '../../engine/feature.ts';
+import type { AsyncActionResult, DevicePluginOf } from '../../engine/feature.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import { isTextOrFile, type Message } from '../../pool/relations/aggregate-entry.ts';
 import { isUnread } from '../../pool/unread/is-unread.ts';
@@ -125,7 +125,12 @@ async function sendText(
   return write.ok ? write.value({ text }) : write;
 }
 
-function editText(openPool: OpenPool, entryId: Id, typed: string, sendId?: string): Acted {
+function editText(
+  openPool: OpenPool,
+  entryId: Id,
+  typed: string,
+  sendId?: string,
+): AsyncActionResult {
   return withMessage(openPool, entryId, async (entry, of) => {
     const text = cleanLines(typed);
     if (entry.kind !== 'text' || !entry.mine) return failed('MESSAGE_NOT_OWN');
@@ -142,7 +147,7 @@ function editText(openPool: OpenPool, entryId: Id, typed: string, sendId?: strin
   });
 }
 
-async function retract(openPool: OpenPool, entryId: Id): Acted {
+async function retract(openPool: OpenPool, entryId: Id): AsyncActionResult {
   const { entry } = await openPool.message(entryId);
   if (entry?.kind === 'retracted') return succeeded();
   if (!isTextOrFile(entry)) return failed('MESSAGE_UNKNOWN');

@@ -3,7 +3,7 @@
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import { deviceOf, type StoredRecord } from '../../records/logs/device-log.ts';
-import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
+import { entryId, positionOfEntry } from '../../records/logs/entry-id.ts';
 import type { RecordReader } from '../../records/readers.ts';
 import type { Id } from '../../view/entries.ts';
 import type { PoolView } from '../../view/pool.ts';
@@ -24,7 +24,7 @@ export class UnsentDeletions implements RecordReader {
     const { members, deviceId, deps } = this.#openPool;
     if (members.deviceInUse(deviceOf(logKey), deps.session.nowMs()) !== deviceId) return;
     const before = this.#newest.get(logKey);
-    if (before !== undefined && recordPlace(before.id)[1] >= seq) return;
+    if (before !== undefined && positionOfEntry(before.id)[1] >= seq) return;
     this.#newest.set(logKey, { id: entryId(logKey, seq), timeMs: ms });
     this.#openPool.changed();
   }
@@ -32,7 +32,7 @@ export class UnsentDeletions implements RecordReader {
   view(): Pick<PoolView, 'unsentDeletions'> {
     const { entries, authors, userId, isOwn, logs } = this.#openPool;
     const unsent = [...this.#newest.values()].flatMap((deletion) => {
-      const [logKey, seq] = recordPlace(deletion.id);
+      const [logKey, seq] = positionOfEntry(deletion.id);
       if (seq >= (logs.log(logKey)?.length ?? 0)) return [];
       const holders = entries.holders.devicesWith(logKey, seq);
       if (holders.some((device) => isOwn || authors.userOf(device) !== userId)) return [];

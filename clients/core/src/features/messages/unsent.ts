@@ -3,7 +3,7 @@
 import { statusIfHere } from '../../pool/delivery/delivery-status.ts';
 import type { Message } from '../../pool/relations/aggregate-entry.ts';
 import { has } from '../../pool/unread/runs.ts';
-import { recordPlace } from '../../records/logs/entry-id.ts';
+import { positionOfEntry } from '../../records/logs/entry-id.ts';
 import type { FileEntry } from '../../view/entries.ts';
 import type { PoolView } from '../../view/pool.ts';
 import type { UnsentDeletion } from './api.ts';
@@ -25,7 +25,7 @@ export function unsentDeletionsIn(
   const recipients = first?.userId === id ? first.devices : members;
   if (recipients.length === 1) return [];
   return unsentDeletions.filter((it) => {
-    const [logKey, seq] = recordPlace(it.id);
+    const [logKey, seq] = positionOfEntry(it.id);
     return !has(mailbox?.uploaded[logKey] ?? [], seq) && (without === 'person' || it.copies === 0);
   });
 }

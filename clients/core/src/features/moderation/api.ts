@@ -1,6 +1,6 @@
 // Declares the actions for muting and blocking members, and for handling misbehaving or removed devices.
 
-import type { Acted } from '../../engine/feature.ts';
+import type { AsyncActionResult } from '../../engine/feature.ts';
 import { inPool } from '../../engine/feature.ts';
 import type { Id, PersonView } from '../../view/entries.ts';
 import type { Ignored } from '../../view/pool.ts';
@@ -35,17 +35,19 @@ export const moderation = {
      * Mutes a member in this pool, or blocks them in all pools. The setting applies on all of this person's devices,
      * and nobody else learns of it. Without `how`, the member is no longer ignored.
      */
-    ignore: inPool<(poolId: Id, userId: Id, how?: Ignored) => Acted>({
+    ignore: inPool<(poolId: Id, userId: Id, how?: Ignored) => AsyncActionResult>({
       isNotForOwnPool: true,
       isLocal: true,
     }),
     /** Hides one of the pool's `reports`, on all devices of this person. */
-    dismissReport: inPool<(poolId: Id, reportId: string) => Acted>({ isLocal: true }),
+    dismissReport: inPool<(poolId: Id, reportId: string) => AsyncActionResult>({ isLocal: true }),
     /**
      * Decides for everybody about messages of a removed device that the pool lists as `unconfirmed`. They either stay,
      * or are hidden because a thief may have written them.
      */
-    decideUnconfirmed: inPool<(poolId: Id, questionId: string, keeps: boolean) => Acted>({
+    decideUnconfirmed: inPool<
+      (poolId: Id, questionId: string, keeps: boolean) => AsyncActionResult
+    >({
       isNotForOwnPool: true,
     }),
   },

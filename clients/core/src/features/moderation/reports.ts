@@ -7,7 +7,7 @@ import { logOf } from '../../base/log.ts';
 import type { PoolWithLogs, PoolWithMessages } from '../../pool/open-pool.ts';
 import { deviceOf, type StoredRecord } from '../../records/logs/device-log.ts';
 import type { RecordsResult } from '../../records/logs/pool-log-deps.ts';
-import { type Claim, claimOf, type Proof } from '../../records/logs/proofs.ts';
+import { type Claim, faultClaimedBy, type Proof } from '../../records/logs/proofs.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import { REPORT_DELAY_MS, REPORTS_PER_DEVICE_MAX } from './limits.ts';
 
@@ -18,9 +18,9 @@ export class Reports {
   /** These accusations cannot be verified yet, because the accused device's key is not known. */
   #unchecked: readonly Claim[] = [];
   /** The map has the log positions of the reports that were read, keyed by reporting device and accused device. */
-  readonly #read = new Map<string, Set<string>>();
+  readonly #readReportPositions = new Map<string, Set<string>>();
   /** The map has the violations that this device has found but not yet reported, keyed by claim id. */
-  readonly #found = new Map<string, Claim>();
+  readonly #pendingReports = new Map<string, Claim>();
 
   constructor(openPool: PoolWithMessages & PoolWithLogs) {
     this.#openPool = openPool;
@@ -28,12 +28,12 @@ export class Reports {
   }
 
   get isPending(): boolean {
-    return this.#found.size > 0;
+    return this.#pendingReports.size > 0;
   }
 
   /** Returns one proven claim for each fault of a device that may still write. */
   current(): readonly Claim[] {
-    const counting = this.#proven.filter((claim) => this.#counts(claim));
+    const counting = this.#proven.filter((claim) => this.#isStillRelevant(claim));
     return [...new Map(counting.map((claim) => [claim.id, claim])).values()];
   }
 
@@ -44,10 +44,10 @@ export class Reports {
     const signer = toHex(body.signer);
     const key = `${deviceOf(record.logKey)}/${this.#openPool.members.device(signer) ? signer : ''}`;
     const place = `${record.logKey}/${record.header.seq}`;
-    const read = this.#read.get(key) ?? new Set();
+    const read = this.#readReportPositions.get(key) ?? new Set();
     if (read.has(place) || read.size >= REPORTS_PER_DEVICE_MAX) return;
-    this.#read.set(key, read.add(place));
-    const claim = claimOf(this.#openPool.ref[1], body);
+    this.#readReportPositions.set(key, read.add(place));
+    const claim = faultClaimedBy(this.#openPool.ref[1], body);
     if (claim !== undefined) this.#check(claim);
   }
 
@@ -71,34 +71,37 @@ export class Reports {
   async #reportIfProven(proof: Proof): Promise<void> {
     const openPool = this.#openPool;
     const [{ platform }, device] = [openPool.scope, openPool.deviceId];
-    const claim = claimOf(openPool.ref[1], proof);
-    if (claim === undefined || claim.signer === device || this.#found.has(claim.id)) return;
-    if (!(await this.#isSigned(claim)) || this.#found.has(claim.id)) return;
-    if (this.#isReported(claim) || this.#written(claim.signer) >= REPORTS_PER_DEVICE_MAX) return;
+    const claim = faultClaimedBy(openPool.ref[1], proof);
+    if (claim === undefined || claim.signer === device || this.#pendingReports.has(claim.id))
+      return;
+    if (!(await this.#isSigned(claim)) || this.#pendingReports.has(claim.id)) return;
+    if (this.#isReported(claim) || this.#ownReportCount(claim.signer) >= REPORTS_PER_DEVICE_MAX)
+      return;
     // The delay gives a device that was restored from a backup time to repair its log. It is partly random, so that of
     // several devices that found the same fault, usually only one writes a report.
     const [spread = 0] = platform.random.bytes(1);
     const delayMs = Math.round(REPORT_DELAY_MS * (1 + spread / 256));
     openPool.scope.after(delayMs, () => {
-      this.#found.delete(claim.id);
-      if (this.#isReported(claim) || !this.#counts(claim)) return;
+      this.#pendingReports.delete(claim.id);
+      if (this.#isReported(claim) || !this.#isStillRelevant(claim)) return;
       this.#log.spawn(
         openPool.writeSecond('report', { v: 1, ...proof }),
         'A report was not written.',
       );
     });
-    this.#found.set(claim.id, claim);
+    this.#pendingReports.set(claim.id, claim);
   }
 
   /** Counts the reports about `signer` (a device id in hex) that this device has written or is about to write. */
-  #written(signer: string): number {
-    const written = this.#read.get(`${this.#openPool.deviceId}/${signer}`)?.size ?? 0;
-    return written + [...this.#found.values()].filter((it) => it.signer === signer).length;
+  #ownReportCount(signer: string): number {
+    const written =
+      this.#readReportPositions.get(`${this.#openPool.deviceId}/${signer}`)?.size ?? 0;
+    return written + [...this.#pendingReports.values()].filter((it) => it.signer === signer).length;
   }
 
   /** A report of a repaired fault does not count, because it must not hide a later fault in the same log. */
   #isReported({ id }: Claim): boolean {
-    return this.#proven.some((claim) => claim.id === id && this.#counts(claim));
+    return this.#proven.some((claim) => claim.id === id && this.#isStillRelevant(claim));
   }
 
   #check(claim: Claim): void {
@@ -119,7 +122,7 @@ export class Reports {
   }
 
   /** A fault stops counting once the device may not write, or has moved one of the conflicting records (REC-11). */
-  #counts({ kind, signer, logKey, recordIds }: Claim): boolean {
+  #isStillRelevant({ kind, signer, logKey, recordIds }: Claim): boolean {
     const { members, logs } = this.#openPool;
     const isRepaired = kind === 'twoRecords' && recordIds.some((id) => logs.isMoved(logKey, id));
     return members.mayWrite(signer) && !isRepaired;

@@ -3,7 +3,7 @@
 
 import type { ImportedMessage } from './history-file.ts';
 import { IMPORTED_MESSAGES_MAX, IMPORTED_NAME_CHARACTERS_MAX } from './limits.ts';
-import { CONTENT_OF, MARK, RTL_MARK, withoutDirectionMarks } from './message-content.ts';
+import { CONTENT_PARSERS, MARK, RTL_MARK, withoutDirectionMarks } from './message-content.ts';
 import { type Months, monthsFor } from './month-names.ts';
 import { type DateOrder, dayOf, readStamp, type Stamp } from './stamp.ts';
 
@@ -23,7 +23,7 @@ const UNDATED_LINES_MAX = 2;
 const SENTENCE_WORDS_MIN = 8;
 const COMMUNITY = /comm?uni|communaut|topluluk|сообществ/i;
 
-interface Block {
+interface MessageBlock {
   /** The blocks of one day share the same date object, so that each date is stored and converted once. */
   readonly date: Stamp['date'];
   readonly clock: string;
@@ -43,10 +43,10 @@ export interface ReadChat {
 
 export class ChatReader {
   readonly #hasFile: (name: string) => boolean;
-  readonly #blocks: Block[] = [];
+  readonly #blocks: MessageBlock[] = [];
   #first: Stamp | undefined;
   readonly #undated: string[] = [];
-  #app: keyof typeof CONTENT_OF = 'android';
+  #app: keyof typeof CONTENT_PARSERS = 'android';
   #header = DASH;
   #mark = MARK;
   #months: Months = new Map();
@@ -86,7 +86,7 @@ export class ChatReader {
     this.#mark = isRtl ? RTL_MARK : MARK;
   }
 
-  #blockFrom(line: string): Block | undefined {
+  #blockFrom(line: string): MessageBlock | undefined {
     const isIos = this.#app === 'ios';
     // iOS ends a message with CRLF, but a line within a message with LF. So what looks like a header after a bare LF is
     // just text that somebody has pasted.
@@ -151,20 +151,20 @@ export class ChatReader {
     const uses = new Map<string, number>();
     let mark = this.#mark;
     for (const { text, bodyAt } of dated) {
-      const found = withAuthor(text.slice(bodyAt));
+      const found = splitAuthor(text.slice(bodyAt));
       if (found && !found.isInQuotes) uses.set(found.author, (uses.get(found.author) ?? 0) + 1);
       // People's own texts may start with a right-to-left mark, but not with a left-to-right mark. So finding the
       // latter proves that WhatsApp uses it in this export.
       if (found?.body.startsWith(MARK)) mark = MARK;
     }
-    const isPerson = (name: string) => (uses.get(name) ?? 0) > (isSentence(name, uses) ? 1 : 0);
+    const isPerson = (name: string) => (uses.get(name) ?? 0) > (isNoticeStart(name, uses) ? 1 : 0);
     const messages = dated.map(({ time, text, bodyAt }): ImportedMessage => {
       const line = text.slice(bodyAt).trimEnd();
       if (this.#app === 'web' && line.startsWith('- '))
         return { time, text: withoutDirectionMarks(line.slice(2)) };
-      const { author, body } = withAuthor(line) ?? {};
+      const { author, body } = splitAuthor(line) ?? {};
       const content =
-        body && CONTENT_OF[this.#app](body, this.#hasFile, text.startsWith(mark), mark);
+        body && CONTENT_PARSERS[this.#app](body, this.#hasFile, text.startsWith(mark), mark);
       if (content && author && isPerson(author)) return { time, author, ...content };
       return { time, text: withoutDirectionMarks(line) };
     });
@@ -178,7 +178,7 @@ export class ChatReader {
  * Returns whether a supposed author's name is really the start of a notice. A notice begins with the person who acted,
  * and continues in words that are not all capitalised like a name.
  */
-function isSentence(start: string, authors: ReadonlyMap<string, number>): boolean {
+function isNoticeStart(start: string, authors: ReadonlyMap<string, number>): boolean {
   const words = start.split(' ');
   if (words.length < SENTENCE_WORDS_MIN) return false;
   if (words.filter((it) => /^\p{Lu}/u.test(it)).length > words.length / 2) return false;
@@ -187,7 +187,7 @@ function isSentence(start: string, authors: ReadonlyMap<string, number>): boolea
 }
 
 function daysOf(
-  blocks: readonly Block[],
+  blocks: readonly MessageBlock[],
   order: DateOrder,
   months: Months,
 ): readonly (string | undefined)[] {
@@ -198,7 +198,7 @@ function daysOf(
   });
 }
 
-function readingOf(blocks: readonly Block[], order: DateOrder, months: Months) {
+function readingOf(blocks: readonly MessageBlock[], order: DateOrder, months: Months) {
   const days = daysOf(blocks, order, months);
   const valid = days.filter((day) => day !== undefined);
   // Read in a wrong order, the dates jump by months or years, so the sum of the jumps ranks the orders.
@@ -210,7 +210,7 @@ function readingOf(blocks: readonly Block[], order: DateOrder, months: Months) {
   return { order, days, faults: days.length - valid.length, movedMs };
 }
 
-function withAuthor(line: string) {
+function splitAuthor(line: string) {
   const [start = '', written = ''] = /^([^\n]{1,200}?)(?::[ \u00a0]|:(?=\n)|：)/.exec(line) ?? [];
   const author = withoutDirectionMarks(written).replace(/^~\s/, '').replace(/\s+/g, ' ');
   if (author === '' || author.length > IMPORTED_NAME_CHARACTERS_MAX) return undefined;

@@ -7,7 +7,7 @@ import { truncate } from '../../base/text/clean-text.ts';
 import { numberedFileName, safeFileName } from '../../base/text/safe-file-name.ts';
 import type { FileSource } from '../../blocks/files/file-source.ts';
 import { packFolder } from '../../blocks/folders/folder-archive.ts';
-import { IMPORTED } from '../../blocks/folders/imported.ts';
+import { IMPORTED_TYPE_SUFFIX } from '../../blocks/folders/imported.ts';
 import type { Id } from '../../view/entries.ts';
 import type { PoolView } from '../../view/pool.ts';
 import type { ArchivedFile } from '../archive/api.ts';
@@ -126,7 +126,10 @@ export async function importChat(
       const packed = packFolder(`${title} [${at + 1}]`, members);
       if (!packed.ok) throw new ImportRefused('tooLarge');
       offers.push(
-        await task.offer({ ...packed.value, mediaType: packed.value.mediaType + IMPORTED }),
+        await task.offer({
+          ...packed.value,
+          mediaType: packed.value.mediaType + IMPORTED_TYPE_SUFFIX,
+        }),
       );
     }
     task.onProgress(size, size);

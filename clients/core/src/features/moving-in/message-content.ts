@@ -24,7 +24,7 @@ type HasFile = (name: string) => boolean;
  * Each parser returns undefined for a notice from WhatsApp itself. `isFile` is true if the line starts with a direction
  * mark, which is how iOS flags an attachment.
  */
-export const CONTENT_OF: Record<
+export const CONTENT_PARSERS: Record<
   'android' | 'ios' | 'web',
   (body: string, hasFile: HasFile, isFile: boolean, mark: string) => Content | undefined
 > = {

@@ -49,7 +49,7 @@ export async function readExport(
   try {
     const [first, second] = await reader.read(chosen, 0, 2);
     const isZip = first === 0x50 && second === 0x4b;
-    const listed = isZip ? await unzip().catch(damaged) : [chosen];
+    const listed = isZip ? await unzip().catch(refuseAsDamaged) : [chosen];
     const files = listed.filter(({ path }) => !/^__MACOSX\/|(^|\/)\.DS_Store$/.test(path));
     if (files.length > IMPORTED_FILES_MAX || sizeOf(files) > IMPORTED_MEDIA_BYTES_MAX)
       throw new ImportRefused('tooLarge');
@@ -131,7 +131,7 @@ function chatIn(text: string, media: ChatExport['media']): ReadChat | undefined 
   return chat.end();
 }
 
-function damaged(cause: unknown): never {
+function refuseAsDamaged(cause: unknown): never {
   throw new ImportRefused('damaged', { cause });
 }
 
@@ -147,7 +147,7 @@ export class ExportReader {
   /** Rejects with `ImportRefused` if the file is damaged. */
   read(file: ArchivedFile, offset: number, length: number): Promise<Uint8Array> {
     const wanted = Math.min(length, file.size - offset);
-    return this.#queue.run(() => this.#read(file, offset, wanted).catch(damaged));
+    return this.#queue.run(() => this.#read(file, offset, wanted).catch(refuseAsDamaged));
   }
 
   async #read(file: ArchivedFile, offset: number, length: number): Promise<Uint8Array> {

@@ -10,13 +10,13 @@ const NUMBER_DIGITS_MIN = 7;
 const MARKS = DIRECTION_MARKS.source.slice(1, -1);
 /** File names have `_` in place of a space. */
 const SPACE = `[\\s_${MARKS}]+`;
-const GAP = `[\\p{Zs}\\p{Pd}_()./${MARKS}]{0,4}`;
-const DIGITS = new RegExp(`[+(]{0,2}\\d(?:${GAP}\\d){${NUMBER_DIGITS_MIN - 1},}`, 'gu');
+const DIGIT_SEPARATOR = `[\\p{Zs}\\p{Pd}_()./${MARKS}]{0,4}`;
+const DIGITS = new RegExp(`[+(]{0,2}\\d(?:${DIGIT_SEPARATOR}\\d){${NUMBER_DIGITS_MIN - 1},}`, 'gu');
 
 /** These scripts put no spaces around a name. */
 const UNSPACED = ['Han', 'Hiragana', 'Katakana', 'Hangul', 'Thai', 'Lao', 'Khmer', 'Myanmar'];
 const LETTER = `(?:(?![${UNSPACED.map((it) => `\\p{sc=${it}}`).join('')}])[\\p{L}\\p{M}\\p{N}])`;
-const BORDER = `(?:(?<!${LETTER})|(?!${LETTER}))`;
+const WORD_BOUNDARY = `(?:(?<!${LETTER})|(?!${LETTER}))`;
 /** Arabic and Hebrew join words such as "and" to the name that follows. */
 const AFTER_PREFIX = `(?<=(?<!${LETTER})[وبلובלמש])`;
 
@@ -44,7 +44,10 @@ export function renamer(
   const byKey = new Map(all.map(([name, to]) => [keyOf(name), to]));
   const spellings = new Set(all.flatMap(([name]) => [name, name.normalize()]));
   const written = [...spellings].sort(longestFirst).map(namePattern).join('|');
-  const inText = new RegExp(`(?:${BORDER}|${AFTER_PREFIX})(?:${written})${BORDER}`, 'gu');
+  const inText = new RegExp(
+    `(?:${WORD_BOUNDARY}|${AFTER_PREFIX})(?:${written})${WORD_BOUNDARY}`,
+    'gu',
+  );
   // This pattern serves as a pre-check, because it is many times faster than `inText` and most texts contain no name.
   const anywhere = new RegExp(written, 'u');
   const withNames = (text: string) =>
@@ -83,7 +86,10 @@ function numberOf(name: string, to: string) {
   const [, code = '', rest = ''] = /^\+(?:(\d{1,3})\s)?([\d\s()\p{Pd}.]+)$/u.exec(name) ?? [];
   const national = digitsOf(rest);
   if (national.length < NUMBER_DIGITS_MIN) return undefined;
-  const start = `(?:(?:\\+|00)?${code}${GAP})?(?:\\((?=\\d+\\)))?(?:0${GAP})?`;
-  const pattern = new RegExp(`(?<!\\d)(?!\\s)${start}${[...national].join(GAP)}(?!\\d)`, 'gu');
+  const start = `(?:(?:\\+|00)?${code}${DIGIT_SEPARATOR})?(?:\\((?=\\d+\\)))?(?:0${DIGIT_SEPARATOR})?`;
+  const pattern = new RegExp(
+    `(?<!\\d)(?!\\s)${start}${[...national].join(DIGIT_SEPARATOR)}(?!\\d)`,
+    'gu',
+  );
   return { national, pattern, to };
 }

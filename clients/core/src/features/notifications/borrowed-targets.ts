@@ -10,7 +10,7 @@ import { type Target, targetsIn } from './push-targets.ts';
 
 export type Targets = ReadonlyMap<string, Target>;
 
-export interface Borrowed {
+export interface BorrowedTargets {
   readonly targets: Targets;
   /** [PUSH-15] If true, the shared pool's mailbox or backup may have newer subscriptions. */
   readonly isBehind: boolean;
@@ -37,7 +37,7 @@ export function borrowTargets(
   { pools, openPools, sleep }: FeatureContext,
   recordsOf: (openPool: OpenPool) => PushRecords | undefined,
   chat: NotifiedPool,
-): Promise<Borrowed> {
+): Promise<BorrowedTargets> {
   const partner = unheardPartner(chat.openPool);
   const shared = [...pools.values()].filter(
     (it) =>

@@ -21,7 +21,7 @@ type PushWithRecords = Parameters<typeof encodePushWithRecords>[0];
 type Message = TextEntry | FileEntry;
 
 type Group = readonly StoredRecord[];
-type About = {
+type PushContent = {
   message: PushPayload;
   call: PushedCall | undefined;
   subject: PushSubject | undefined;
@@ -31,7 +31,7 @@ type About = {
 export class CarriedRecords {
   readonly #openPool: OpenPool;
   /** This cache and the next are keyed by entry id. */
-  readonly #read = new Map<string, Promise<readonly StoredRecord[]>>();
+  readonly #recordsByEntry = new Map<string, Promise<readonly StoredRecord[]>>();
   readonly #groups = new Map<string, Promise<readonly Group[]>>();
   /** Each payload is keyed by all the inputs from which it was made. */
   readonly #payloads = new Map<string, Bytes | undefined>();
@@ -46,7 +46,7 @@ export class CarriedRecords {
    * earlier messages that the device has not confirmed. Their own pushes may never arrive, because a push service keeps
    * only a pool's newest push.
    */
-  async payloadFor(device: string, entry: Message, about: About): Promise<Bytes | undefined> {
+  async payloadFor(device: string, entry: Message, about: PushContent): Promise<Bytes | undefined> {
     const { entries, keeping } = this.#openPool;
     const isLacking = (it: StoredRecord) => !entries.holders.has(device, ...positionOf(it));
     const groups: Group[] = [];
@@ -98,7 +98,7 @@ export class CarriedRecords {
       const edit = edits.sort((a, b) => a.header.seq - b.header.seq).slice(-1);
       return [...edit, record, ...relations.filter((relation) => !edits.includes(relation))];
     };
-    return memoized(this.#read, id, read);
+    return memoized(this.#recordsByEntry, id, read);
   }
 
   /** Recent retractions are included, because an earlier push may have carried a message that has since been retracted. */
@@ -117,7 +117,7 @@ export class CarriedRecords {
 
 function encodeWithFittingGroups(
   entry: Message,
-  about: About,
+  about: PushContent,
   groups: readonly Group[],
 ): Bytes | undefined {
   const { text, ...withoutText } = about.message;

@@ -7,7 +7,7 @@ import type { FeatureContext } from '../../engine/context.ts';
 const schema = map({ v: oneOf(1), sinceMs: uint() });
 const ROW_BYTES_MAX = 64;
 
-export class DueRow {
+export class PendingPushMarker {
   readonly #engine: FeatureContext;
   readonly #key: string;
   #isStored = false;

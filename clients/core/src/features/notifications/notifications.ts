@@ -5,7 +5,7 @@ import { notifyLevelSchema, pushAddressSchema, quietHoursSchema } from '@rockpoo
 import { logOf } from '../../base/log.ts';
 import { failed, succeeded } from '../../base/result.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
-import type { Acted, DevicePluginOf, PoolPluginOf } from '../../engine/feature.ts';
+import type { AsyncActionResult, DevicePluginOf, PoolPluginOf } from '../../engine/feature.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import type { Aggregator } from '../../pool/relations/aggregate-entry.ts';
 import { relationKind } from '../../pool/relations/relations.ts';
@@ -15,14 +15,14 @@ import { JoinPush } from './join-push.ts';
 import { NotifyClient } from './notify-client.ts';
 import { OwnPush, silencedFor } from './own-push.ts';
 import { pushToOwner } from './owner-push.ts';
-import { hasHeardNobody, preparedTargets, pushRecordsOf } from './prepared-pushes.ts';
+import { hasNoRecordsFromOthers, preparedTargets, pushRecordsOf } from './prepared-pushes.ts';
 import { pushToSelf } from './push-bodies.ts';
 import { prepareKeys } from './push-keys.ts';
 import { type NotifiedPool, notifyLevelOf, PushRecords, quietHoursOf } from './push-records.ts';
 import { PushSender } from './push-sender.ts';
 
 /** A `push` record includes the settings in these sections of the shared values, so it is updated when they change. */
-const WISHES = ['notify', 'quiet', 'ignored'];
+const NOTIFY_SETTING_SECTIONS = ['notify', 'quiet', 'ignored'];
 
 const NOTIFY = relationKind('notify', { read: () => true, countsUnconfirmed: true });
 /** [PUSH-19] Flags the messages in "My devices" that should notify the person, such as those sent by a program. */
@@ -46,7 +46,7 @@ export function start(
   const borrow = async (pool: NotifiedPool) => {
     const { openPool } = pool;
     const borrowed = await borrowTargets(engine, recordsOf, pool);
-    if (borrowed.targets.size > 0 || !hasHeardNobody(openPool)) return borrowed;
+    if (borrowed.targets.size > 0 || !hasNoRecordsFromOthers(openPool)) return borrowed;
     const prepared = await personKeys.preparedPushes(openPool.ref);
     return { ...borrowed, targets: preparedTargets(openPool, prepared) };
   };
@@ -100,7 +100,7 @@ export function start(
       for (const sender of senders.values()) sender.tryNow();
     },
     onValuesChanged: (section) => {
-      if (WISHES.includes(section)) own.updateSoon();
+      if (NOTIFY_SETTING_SECTIONS.includes(section)) own.updateSoon();
       if (section === 'quiet') for (const id of engine.pools.keys()) engine.sleep.outdate(id);
     },
     // A CLI command may exit right after sending a message, so stopping waits for the pending pushes.
@@ -111,7 +111,7 @@ export function start(
 async function sendTestPush(
   engine: FeatureContext,
   client: NotifyClient,
-): Acted<'gone' | 'taken' | 'noPool'> {
+): AsyncActionResult<'gone' | 'taken' | 'noPool'> {
   const keys = await client.serverKeys();
   if (keys === undefined) return failed('OFFLINE');
   for (const openPool of engine.openPools.values()) {
@@ -124,7 +124,7 @@ async function sendTestPush(
   return succeeded('noPool');
 }
 
-interface Pushing extends Pick<SignIn, 'values'> {
+interface PoolPushDeps extends Pick<SignIn, 'values'> {
   readonly own: OwnPush;
   readonly sender: PushSender;
   readonly client: NotifyClient;
@@ -133,7 +133,7 @@ interface Pushing extends Pick<SignIn, 'values'> {
 
 function poolPlugin(
   pool: NotifiedPool,
-  { values, own, sender, client, tellSenders }: Pushing,
+  { values, own, sender, client, tellSenders }: PoolPushDeps,
 ): PoolPluginOf<typeof notifications> {
   const { openPool } = pool;
   const joinPush = new JoinPush(client, pool);

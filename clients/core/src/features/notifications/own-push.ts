@@ -28,7 +28,12 @@ import type { BrowserSubscription } from './api.ts';
 import { PUSH_RETRY_MS, PUSH_UPDATE_DELAY_MS } from './limits.ts';
 import type { NotifyClient } from './notify-client.ts';
 import type { PushRecords } from './push-records.ts';
-import { chosenVersionOf, notifyLevelOf, quietHoursOf, wishesVersionOf } from './push-records.ts';
+import {
+  notifyLevelOf,
+  notifySettingsVersionOf,
+  poolSettingsVersionOf,
+  quietHoursOf,
+} from './push-records.ts';
 
 export class OwnPush {
   readonly #engine: FeatureContext;
@@ -43,8 +48,8 @@ export class OwnPush {
    * For each open pool, the map has a digest of the subscription and the servers' key as they were when the pool's
    * `push` record was last checked. A sleeping pool is woken if that digest is out of date.
    */
-  readonly #bases = new WeakMap<OpenPool, string | undefined>();
-  #updates = 0;
+  readonly #checkedDigests = new WeakMap<OpenPool, string | undefined>();
+  #runningUpdates = 0;
 
   constructor(
     engine: FeatureContext,
@@ -65,15 +70,15 @@ export class OwnPush {
   }
 
   onOpening(openPool: OpenPool, basis: string | undefined): void {
-    this.#bases.set(openPool, basis);
+    this.#checkedDigests.set(openPool, basis);
   }
 
   basisIn(openPool: OpenPool): string | undefined {
-    return this.#bases.get(openPool);
+    return this.#checkedDigests.get(openPool);
   }
 
   get isPending(): boolean {
-    return this.#updates > 0 || this.#timer !== undefined;
+    return this.#runningUpdates > 0 || this.#timer !== undefined;
   }
 
   /** Call this method when the pools or the person's notification settings have changed, and when a node is reached. */
@@ -95,14 +100,14 @@ export class OwnPush {
   }
 
   #update(): Promise<void> {
-    this.#updates += 1;
+    this.#runningUpdates += 1;
     return this.#queue
       .run(() => this.#writeAll())
       .catch((cause: unknown) => {
         logOf(this.#engine.platform, 'notifications').warn('A push record was not written.', cause);
         this.updateSoon(PUSH_RETRY_MS);
       })
-      .finally(() => this.#updates--);
+      .finally(() => this.#runningUpdates--);
   }
 
   async #writeAll(): Promise<void> {
@@ -114,7 +119,7 @@ export class OwnPush {
     // are written.
     const openPools = open
       .filter((openPool) => this.#needsPushRecord(openPool, account))
-      .sort((a, b) => chosenVersionOf(b) - chosenVersionOf(a));
+      .sort((a, b) => poolSettingsVersionOf(b) - poolSettingsVersionOf(a));
     if (!this.#engine.session.online) return;
     const needsKeys = openPools.length > 0 || typeof own === 'object';
     const keys = needsKeys ? await this.#client.serverKeys() : { seal: undefined };
@@ -125,7 +130,7 @@ export class OwnPush {
     }
     if (own === 'unknown') return;
     const basis = own && toHex(sha256Bytes(encodeCbor({ own, point: keys.seal })));
-    for (const openPool of open) this.#bases.set(openPool, basis);
+    for (const openPool of open) this.#checkedDigests.set(openPool, basis);
     for (const { id, summary } of this.#engine.pools.values())
       if (summary && summary.memos.notifications?.basis !== basis) this.#engine.sleep.outdate(id);
   }
@@ -150,7 +155,7 @@ export class OwnPush {
   async #write(openPool: OpenPool, { user, device }: Account, point: Bytes): Promise<void> {
     const { platform, writer } = this.#engine;
     const pool = openPool.ref[1];
-    const [level, version] = [notifyLevelOf(openPool), wishesVersionOf(openPool)];
+    const [level, version] = [notifyLevelOf(openPool), notifySettingsVersionOf(openPool)];
     const quiet = quietHoursOf(openPool.values.shared);
     // Ignored non-members are listed too, because they may join while this device sleeps. The list's size is limited,
     // so members come first.

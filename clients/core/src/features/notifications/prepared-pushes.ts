@@ -13,18 +13,18 @@ import type { PushRecords } from './push-records.ts';
 import { type Target, targetsIn } from './push-targets.ts';
 
 /** A service worker shows these texts if its stored state has no translation. */
-const SAYINGS = {
+const FALLBACK_TEXTS = {
   newDevice: 'I have a new device. Please open Rockpool, so that it gets our messages.',
   written: 'New message',
 } as const;
 
-export type Saying = keyof typeof SAYINGS;
+export type Saying = keyof typeof FALLBACK_TEXTS;
 
 /** The map has the `push` records of each open pool. */
 export const pushRecordsOf = new WeakMap<OpenPool, PushRecords>();
 
 /** Returns whether the pool has other members but this device has read nothing from any of them. */
-export function hasHeardNobody(openPool: OpenPool): boolean {
+export function hasNoRecordsFromOthers(openPool: OpenPool): boolean {
   const others = openPool.isMember ? openPool.view().members.filter(({ isMe }) => !isMe) : [];
   return others.length > 0 && others.every(({ isNameUnknown }) => isNameUnknown);
 }
@@ -49,7 +49,7 @@ export function planPushes(openPool: OpenPool, says: Saying, countMax: number) {
   const author = authorOfPush(openPool);
   const poolName = isChat(openPool) ? author : truncate(openPool.view().name, POOL_NAME_BYTES_MAX);
   const place = { pool: openPool.id, entry: NO_ENTRY, kind: 'text', poolName, author } as const;
-  const message = { ...place, count: says === 'written' ? 1 : 0, text: SAYINGS[says] };
+  const message = { ...place, count: says === 'written' ? 1 : 0, text: FALLBACK_TEXTS[says] };
   const payload = encodePush({ message, says });
   const make = (target: Target) =>
     encryptedPush(openPool, target, payload).catch(

@@ -18,7 +18,7 @@ import type { CarriedRecords } from './carried-records.ts';
 import { encryptFor } from './push-keys.ts';
 import type { NotifiedPool } from './push-records.ts';
 import type { Target } from './push-targets.ts';
-import { sayingOf, summaryOf } from './updates.ts';
+import { fixedSentenceOf, summaryOf } from './updates.ts';
 
 /** Every service worker shows "New message" for a push that it cannot read. */
 const WITHOUT_CONTENT = utf8('{}');
@@ -26,7 +26,7 @@ const WITHOUT_CONTENT = utf8('{}');
 const DELETED = { text: '…', subject: { is: 'deleted', count: 1 } } as const;
 export const NO_ENTRY = `${'0'.repeat(64)}-${'0'.repeat(32)}-0`;
 /** [PUSH-17] A service worker shows these texts if its stored state has no translation. */
-const SAYINGS = {
+const FALLBACK_TEXTS = {
   owner: 'I have made you an owner of this pool.',
   anew: 'I have started a new pool. Will you join?',
 } as const;
@@ -51,7 +51,7 @@ export async function payloadFor(
     ? { entryId: entry.id, ...DELETED }
     : summaryOf(entry, openPool.entries.newest());
   const author = authorOfPush(openPool, entry.author);
-  const says = isDeleted ? undefined : sayingOf(entry);
+  const says = isDeleted ? undefined : fixedSentenceOf(entry);
   // Whispers are titled with their author's name, except for a request to join a new pool: with that title, tapping the
   // notification would open the private chat with the author.
   const isPrivate = (entry.whisperTo !== undefined && says !== 'anew') || isChat(openPool);
@@ -65,7 +65,7 @@ export async function payloadFor(
     author,
     text: beginningOf(text),
   };
-  if (says) return saying(says, message);
+  if (says) return fixedTextPayload(says, message);
   if (entry.addsTo && !entry.addsTo.isRequest) {
     const { poolId: pool, name } = entry.addsTo;
     const about = {
@@ -105,8 +105,11 @@ function hasNamesake({ deps }: OpenPool): boolean {
   );
 }
 
-function saying(says: keyof typeof SAYINGS, about: Omit<PushPayload, 'text'>): Bytes {
-  return encodePush({ message: { ...about, text: SAYINGS[says] }, says });
+function fixedTextPayload(
+  says: keyof typeof FALLBACK_TEXTS,
+  about: Omit<PushPayload, 'text'>,
+): Bytes {
+  return encodePush({ message: { ...about, text: FALLBACK_TEXTS[says] }, says });
 }
 
 /** [PUSH-17] Builds the push that tells a member that they have been made an owner. */
@@ -115,7 +118,7 @@ export function payloadForOwner(openPool: OpenPool, { isExpired }: Target): Byte
   const poolName = truncate(openPool.view().name, POOL_NAME_BYTES_MAX);
   const author = authorOfPush(openPool);
   const place = { pool: openPool.id, entry: NO_ENTRY };
-  return saying('owner', { ...place, count: 0, kind: 'text', poolName, author });
+  return fixedTextPayload('owner', { ...place, count: 0, kind: 'text', poolName, author });
 }
 
 /** Resolves to undefined unless this device has written its subscription to the pool. */

@@ -51,7 +51,7 @@ export function pushRecordIn(record: StoredRecord): readonly [string, PushRecord
  * Returns the record with the newest notification settings among `all`, the records of one person's devices. Settings
  * are encrypted for the nodes, so only records with the same `service` key as `record` count.
  */
-export function newestWishes(record: PushRecord, all: readonly PushRecord[]): PushRecord {
+export function withNewestSettings(record: PushRecord, all: readonly PushRecord[]): PushRecord {
   return all
     .filter(({ service }) => equalBytes(service, record.service))
     .reduce((a, b) => ((b.version - a.version || compareKeys(b.key, a.key)) > 0 ? b : a), record);
@@ -67,7 +67,7 @@ export function notifyLevelOf({ values, id }: OpenPool): NotifyLevel | undefined
 }
 
 /** Returns the newest version among the notification settings that the person has made in this pool itself. */
-export function chosenVersionOf({ values: { shared }, id }: OpenPool): number {
+export function poolSettingsVersionOf({ values: { shared }, id }: OpenPool): number {
   const ignored = shared.keys('ignored').filter((key) => key.startsWith(id));
   return Math.max(
     shared.version('notify', id),
@@ -79,7 +79,7 @@ export function chosenVersionOf({ values: { shared }, id }: OpenPool): number {
  * Returns the newest version among the pool's notification level, the quiet hours and the ignored people. Those of all
  * pools count, because blocking a person applies in every pool.
  */
-export function wishesVersionOf({ values: { shared }, id }: OpenPool): number {
+export function notifySettingsVersionOf({ values: { shared }, id }: OpenPool): number {
   return Math.max(
     shared.version('notify', id),
     shared.version('quiet', 'hours'),

@@ -14,15 +14,15 @@ import {
 import type { Log } from '../../base/log.ts';
 import { logOf } from '../../base/log.ts';
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
-import { OwnScope } from '../../base/scope.ts';
+import { ClosableScope } from '../../base/scope.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import { hasUnreadNamespace } from '../../mailbox/pool-namespaces.ts';
 import { isTextOrFile, type Message } from '../../pool/relations/aggregate-entry.ts';
-import { recordPlace } from '../../records/logs/entry-id.ts';
+import { positionOfEntry } from '../../records/logs/entry-id.ts';
 import type { Entry, Id } from '../../view/entries.ts';
-import { type Borrowed, type Targets, unheardPartner } from './borrowed-targets.ts';
+import { type BorrowedTargets, type Targets, unheardPartner } from './borrowed-targets.ts';
 import { CarriedRecords } from './carried-records.ts';
-import { DueRow } from './due-row.ts';
+import { PendingPushMarker } from './due-row.ts';
 import {
   CALL_PUSH_PAUSE_MS,
   PUSH_COUNTED_MESSAGES_MAX,
@@ -32,7 +32,7 @@ import {
   PUSH_REVISED_AGE_MAX_MS,
 } from './limits.ts';
 import type { NotifyClient, ServerKeys } from './notify-client.ts';
-import { hasHeardNobody } from './prepared-pushes.ts';
+import { hasNoRecordsFromOthers } from './prepared-pushes.ts';
 import { encryptedPush, payloadFor, type Told } from './push-bodies.ts';
 import type { NotifiedPool } from './push-records.ts';
 import { type Target, targetsIn } from './push-targets.ts';
@@ -83,12 +83,12 @@ interface Step {
 /** Sends the pushes of one pool. It outlives the `OpenPool`, which is replaced when the device gets new keys. */
 export class PushSender {
   /** The sender needs its own scope, because the open pool's scope closes when the device gets new keys. */
-  readonly scope: OwnScope;
+  readonly scope: ClosableScope;
   /** A node may not yet have received the pushes for these messages. */
   unpushed: readonly Id[] = [];
   readonly #engine: FeatureContext;
   readonly #client: NotifyClient;
-  readonly #row: DueRow;
+  readonly #row: PendingPushMarker;
   readonly #log: Log;
   /** The map's keys are the target keys from `targetsIn`. */
   readonly #due = new Map<string, Due>();
@@ -96,15 +96,15 @@ export class PushSender {
    * These messages were written before this device had read the mailbox and the backup, which may reveal more browsers
    * to notify. Each maps to the keys of the targets already handled.
    */
-  readonly #early = new Map<Id, Set<string>>();
-  readonly #gone = new WeakSet<Target['record']>();
-  readonly #borrow: (chat: NotifiedPool) => Promise<Borrowed>;
-  #borrowed: Targets = new Map();
+  readonly #sentWhileBehind = new Map<Id, Set<string>>();
+  readonly #goneSubscriptions = new WeakSet<Target['record']>();
+  readonly #loadExternalTargets: (chat: NotifiedPool) => Promise<BorrowedTargets>;
+  #externalTargets: Targets = new Map();
   /**
    * These messages wait for their recipients' subscriptions, which come from another pool that must first be opened and
    * read. Each maps to the keys of the targets already handled.
    */
-  readonly #unborrowed = new Map<Id, Set<string>>();
+  readonly #awaitingTargets = new Map<Id, Set<string>>();
   #pool: NotifiedPool;
   /** Counts the messages that are being written, plus one until `#resume` has restored the last run's unsent pushes. */
   #unfinished = 1;
@@ -119,15 +119,15 @@ export class PushSender {
     engine: FeatureContext,
     client: NotifyClient,
     pool: NotifiedPool,
-    borrow: (chat: NotifiedPool) => Promise<Borrowed>,
+    borrow: (chat: NotifiedPool) => Promise<BorrowedTargets>,
   ) {
-    this.#borrow = borrow;
-    this.scope = new OwnScope(engine.platform);
+    this.#loadExternalTargets = borrow;
+    this.scope = new ClosableScope(engine.platform);
     this.#rounds = this.scope.queue();
     this.#engine = engine;
     this.#client = client;
     this.#pool = pool;
-    this.#row = new DueRow(engine, pool.openPool.ref[1]);
+    this.#row = new PendingPushMarker(engine, pool.openPool.ref[1]);
     this.#log = logOf(engine.platform, 'notifications');
   }
 
@@ -170,13 +170,16 @@ export class PushSender {
   }
 
   /** Returns whether some recipients' addresses must come from somewhere other than this pool's records. */
-  get #borrows(): boolean {
+  get #needsExternalTargets(): boolean {
     const { openPool } = this.#pool;
-    return unheardPartner(openPool) !== undefined || (!this.#isBehind && hasHeardNobody(openPool));
+    return (
+      unheardPartner(openPool) !== undefined ||
+      (!this.#isBehind && hasNoRecordsFromOthers(openPool))
+    );
   }
 
   onSending(written: Promise<unknown>): void {
-    if (this.#pool.records.size === 0 && !this.#isBehind && !this.#borrows) return;
+    if (this.#pool.records.size === 0 && !this.#isBehind && !this.#needsExternalTargets) return;
     this.#unfinished += 1;
     this.#row.store();
     const done = () => {
@@ -188,7 +191,7 @@ export class PushSender {
 
   onSent(entryId: Id): void {
     const entry = this.#pool.openPool.entry(entryId);
-    this.#addEarlyAgain();
+    this.#addForNewTargets();
     if (isTextOrFile(entry)) this.#add(entry);
     this.#listUnpushed();
     this.tryNow();
@@ -213,7 +216,7 @@ export class PushSender {
       due.revised = entry;
     }
     const push = () => {
-      this.#addEarlyAgain();
+      this.#addForNewTargets();
       this.#makeDue(entry, unsent, { count: 0, revises: entry });
       this.#listUnpushed();
       this.tryNow();
@@ -232,11 +235,11 @@ export class PushSender {
 
   /** Called when any pool changes, because that pool may have loaded the subscriptions that messages here wait for. */
   onPoolChanged(): void {
-    if (this.#unborrowed.size > 0) this.onPublished();
+    if (this.#awaitingTargets.size > 0) this.onPublished();
   }
 
   tryNow(): void {
-    const count = this.#due.size + this.#early.size + this.#unborrowed.size;
+    const count = this.#due.size + this.#sentWhileBehind.size + this.#awaitingTargets.size;
     if (this.scope.isClosed || (count === 0 && !this.#row.isStored)) return;
     // The keys are requested before the round starts, because an engine that is stopped right after a message would
     // have no connection by then.
@@ -263,14 +266,14 @@ export class PushSender {
     const { openPool, records } = this.#pool;
     const entries = openPool.entries.newest();
     const isEarly = this.#isBehind;
-    const borrows = this.#borrows;
+    const borrows = this.#needsExternalTargets;
     if ((records.size === 0 && !isEarly && !borrows) || !hasOwnNotification(entry, entries)) return;
-    if (isEarly) this.#early.set(entry.id, known);
-    if (this.#early.size > PUSH_COUNTED_MESSAGES_MAX)
-      this.#early.delete(this.#early.keys().next().value ?? '');
-    if (borrows) this.#unborrowed.set(entry.id, known);
+    if (isEarly) this.#sentWhileBehind.set(entry.id, known);
+    if (this.#sentWhileBehind.size > PUSH_COUNTED_MESSAGES_MAX)
+      this.#sentWhileBehind.delete(this.#sentWhileBehind.keys().next().value ?? '');
+    if (borrows) this.#awaitingTargets.set(entry.id, known);
     else {
-      this.#borrowed = new Map();
+      this.#externalTargets = new Map();
       this.#makeNewDue(entry, known);
     }
   }
@@ -281,18 +284,21 @@ export class PushSender {
   }
 
   /** [CHAT-11] Schedules the pushes to recipients whose subscriptions are not in this pool's records. */
-  async #addBorrowed(): Promise<void> {
-    const { targets, isBehind } = await this.#borrow(this.#pool);
-    this.#borrowed = targets;
-    for (const [entryId, known] of this.#unborrowed) {
+  async #addForExternalTargets(): Promise<void> {
+    const { targets, isBehind } = await this.#loadExternalTargets(this.#pool);
+    this.#externalTargets = targets;
+    for (const [entryId, known] of this.#awaitingTargets) {
       const entry = this.#pool.openPool.entry(entryId);
       if (isTextOrFile(entry)) this.#makeNewDue(entry, known);
     }
-    if (!isBehind) this.#unborrowed.clear();
+    if (!isBehind) this.#awaitingTargets.clear();
   }
 
   get #targets(): Targets {
-    return new Map([...this.#borrowed, ...targetsIn(this.#pool.openPool, this.#pool.records)]);
+    return new Map([
+      ...this.#externalTargets,
+      ...targetsIn(this.#pool.openPool, this.#pool.records),
+    ]);
   }
 
   #makeDue(
@@ -325,15 +331,15 @@ export class PushSender {
    * [PUSH-15] Schedules the messages in `#sentWhileBehind` for browsers that have become known since. This also runs
    * before a newer message or an edit is added, because a browser shows the last push that it gets.
    */
-  #addEarlyAgain(): void {
-    for (const [entryId, known] of this.#early) {
+  #addForNewTargets(): void {
+    for (const [entryId, known] of this.#sentWhileBehind) {
       const entry = this.#pool.openPool.entry(entryId);
       if (isTextOrFile(entry)) this.#add(entry, known);
     }
   }
 
   #listUnpushed(): void {
-    const ids = new Set([...this.#early.keys(), ...this.#unborrowed.keys()]);
+    const ids = new Set([...this.#sentWhileBehind.keys(), ...this.#awaitingTargets.keys()]);
     for (const { messages, held: current } of this.#due.values())
       for (const it of messages) if (!current?.messages.includes(it)) ids.add(it.entryId);
     const before = this.unpushed;
@@ -346,13 +352,13 @@ export class PushSender {
     this.#queued = undefined;
     const keys = await asked;
     await this.#pool.openPool.privateMessages?.opened;
-    if (this.#early.size > 0 && !this.#isBehind) {
-      this.#addEarlyAgain();
-      this.#early.clear();
+    if (this.#sentWhileBehind.size > 0 && !this.#isBehind) {
+      this.#addForNewTargets();
+      this.#sentWhileBehind.clear();
     }
-    if (this.#unborrowed.size > 0) await this.#addBorrowed();
+    if (this.#awaitingTargets.size > 0) await this.#addForExternalTargets();
     const steps = this.#steps();
-    const hasFailed = steps.length > 0 && !(keys && (await this.#handOver(steps, keys)));
+    const hasFailed = steps.length > 0 && !(keys && (await this.#sendToNode(steps, keys)));
     this.#listUnpushed();
     if (this.#unfinished === 0 && this.unpushed.length === 0) this.#row.remove();
     if (hasFailed) return this.#retryLater();
@@ -380,7 +386,7 @@ export class PushSender {
       const existing = due.held && due.held.atMs > nowMs ? due.heldFor : undefined;
       const target =
         current && existing && !equalRefs(existing.pool, current.pool) ? existing : current;
-      if (target === undefined || this.#gone.has(target.record)) {
+      if (target === undefined || this.#goneSubscriptions.has(target.record)) {
         this.#due.delete(key);
         continue;
       }
@@ -439,11 +445,11 @@ export class PushSender {
    */
   #isShown({ deviceId }: Target, { entryId }: UnpushedMessage): boolean {
     const { away, entries } = this.#pool.openPool;
-    return !away.has(deviceId) && entries.holders.has(deviceId, ...recordPlace(entryId));
+    return !away.has(deviceId) && entries.holders.has(deviceId, ...positionOfEntry(entryId));
   }
 
   /** Resolves to whether a node has accepted all steps. */
-  async #handOver(steps: readonly Step[], keys: ServerKeys): Promise<boolean> {
+  async #sendToNode(steps: readonly Step[], keys: ServerKeys): Promise<boolean> {
     const carried = new CarriedRecords(this.#pool.openPool);
     const requests: Promise<boolean>[] = [];
     for (const [pool, rest] of Map.groupBy(steps, ({ target }) => target.pool))
@@ -475,7 +481,7 @@ export class PushSender {
       due.heldFor = target;
     }
     for (const [place, { target }] of sent.entries())
-      if (gone.includes(place)) this.#gone.add(target.record);
+      if (gone.includes(place)) this.#goneSubscriptions.add(target.record);
     return true;
   }
 

@@ -7,7 +7,7 @@ import type { PoolDevice } from '../../pool/members/members.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import type { MemberView } from '../../view/pool.ts';
 import type { PushRecord, PushRecords } from './push-records.ts';
-import { newestWishes } from './push-records.ts';
+import { withNewestSettings } from './push-records.ts';
 
 export interface Target {
   /** `record` is from this pool. A node can decrypt the record's push address only in a request for this pool. */
@@ -37,7 +37,7 @@ export function targetsIn(openPool: OpenPool, records: PushRecords): ReadonlyMap
       const { path = 'offline' } = member.devices.find((it) => it.deviceId === deviceId) ?? {};
       const seemsOnline = path !== 'offline' && !openPool.away.has(deviceId);
       const state = { isExpired: !openPool.device(deviceId), seemsOnline, pool: openPool.ref };
-      const target = { deviceId, writer, record, member, wishes: newestWishes(record, all) };
+      const target = { deviceId, writer, record, member, wishes: withNewestSettings(record, all) };
       targets.set(`${member.userId}/${toHex(record.target.key)}`, { ...target, ...state });
     }
   }

@@ -29,7 +29,7 @@ export const NOTIFICATION_CHOICES = {
 } as const;
 
 /** Smaller files download so fast that they get no notification. */
-const TOLD_DOWNLOAD_BYTES_MIN = 5_000_000;
+const NOTIFIED_DOWNLOAD_BYTES_MIN = 5_000_000;
 /** A file that is sent within this time after a file of an incomplete album is assumed to belong to that album. */
 const ALBUM_PAUSE_MAX_MS = 60_000;
 const DAY_MS = 24 * 3600 * 1000;
@@ -86,7 +86,7 @@ export function hasOwnNotification(
 }
 
 /** [PUSH-17] Returns the key of the fixed sentence that a notification shows in place of an invite. */
-export function sayingOf(entry: TextEntry | FileEntry): 'anew' | undefined {
+export function fixedSentenceOf(entry: TextEntry | FileEntry): 'anew' | undefined {
   return entry.addsTo?.isRequest ? 'anew' : undefined;
 }
 
@@ -260,7 +260,7 @@ function finished(before: PoolView, pool: PoolView, ownDevice: Id | undefined): 
     (file) =>
       awaited.has(file.id) &&
       isComplete(file) &&
-      file.size >= TOLD_DOWNLOAD_BYTES_MIN &&
+      file.size >= NOTIFIED_DOWNLOAD_BYTES_MIN &&
       file.deviceId !== ownDevice &&
       pool.ignored[file.author.userId] === undefined,
   );

@@ -2,7 +2,7 @@
 // users.
 
 import { failuresOf } from '../../base/result.ts';
-import type { Acted } from '../../engine/feature.ts';
+import type { AsyncActionResult } from '../../engine/feature.ts';
 import { atOnce, inPool } from '../../engine/feature.ts';
 import type { Id } from '../../view/entries.ts';
 
@@ -83,11 +83,13 @@ export const ownDevices = {
   errors: ERRORS,
   actions: {
     /** Puts a text on the shared clipboard unchanged, and deletes earlier ones. `poolId` is the id of "My devices". */
-    copyText: inPool<(poolId: Id, text: string) => Acted<{ readonly entryId: Id }>>(),
+    copyText: inPool<(poolId: Id, text: string) => AsyncActionResult<{ readonly entryId: Id }>>(),
     /** Reads the shared clipboard, after checking the mailbox for a few seconds at most. */
-    readClipboard: inPool<(poolId: Id) => Acted<Clipboard>>({ isLocal: true }),
+    readClipboard: inPool<(poolId: Id) => AsyncActionResult<Clipboard>>({ isLocal: true }),
     /** Shows an unsent text on the person's other devices, as `draft`. A blank text removes the draft there. */
-    shareDraft: inPool<(poolId: Id, text: string, replyTo?: Id) => Acted>({ isLocal: true }),
+    shareDraft: inPool<(poolId: Id, text: string, replyTo?: Id) => AsyncActionResult>({
+      isLocal: true,
+    }),
     /** Ends `me.firstSync`, for example because the other devices are lost. Their data still arrives if they come online. */
     stopWaiting: atOnce<() => void>(),
   },

@@ -7,7 +7,7 @@ import { logOf } from '../../base/log.ts';
 import { succeeded } from '../../base/result.ts';
 import { isBlank } from '../../base/text/clean-text.ts';
 import type { FeatureContext } from '../../engine/context.ts';
-import type { Acted } from '../../engine/feature.ts';
+import type { AsyncActionResult } from '../../engine/feature.ts';
 import { catchUp, hasUnreadNamespace } from '../../mailbox/pool-namespaces.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import type { Aggregator } from '../../pool/relations/aggregate-entry.ts';
@@ -70,7 +70,7 @@ export class SharedClipboard {
     this.#queue = openPool.scope.queue();
   }
 
-  async copy(exact: string): Acted<{ readonly entryId: Id }> {
+  async copy(exact: string): AsyncActionResult<{ readonly entryId: Id }> {
     if (utf8(exact).length > MESSAGE_TEXT_BYTES_MAX) return failed('PROTOCOL_TOO_LARGE');
     const text = toCleanLines(exact);
     const form = {
@@ -89,7 +89,7 @@ export class SharedClipboard {
     });
   }
 
-  async read(): Acted<Clipboard> {
+  async read(): AsyncActionResult<Clipboard> {
     const openPool = this.#openPool;
     await openPool.history.read;
     if (this.#engine.session.online) await catchUp(openPool);

@@ -29,7 +29,7 @@ export class CopyWatch {
   readonly #account: Account;
   /** The random token is not stored, so that each copy of the device has its own. */
   readonly #token: Bytes;
-  #hasReturned = false;
+  #hasOwnSignalArrived = false;
   #misses = 0;
   #warnedRounds = 0;
   #cancel: (() => void) | undefined;
@@ -57,13 +57,13 @@ export class CopyWatch {
 
   /** Called for a signal whose sender has the id of this device. */
   onSignal(body: Bytes): void {
-    if (equalBytes(body, this.#token)) this.#hasReturned = true;
+    if (equalBytes(body, this.#token)) this.#hasOwnSignalArrived = true;
     else this.#setWarnedRounds(QUIET_ROUNDS);
   }
 
   #roundAfter(delayMs: number): void {
     this.#cancel = this.#scope.after(delayMs, async () => {
-      this.#misses = (await this.#goesElsewhere()) ? this.#misses + 1 : 0;
+      this.#misses = (await this.#isOwnSignalLost()) ? this.#misses + 1 : 0;
       this.#setWarnedRounds(this.#misses >= MISSES_MIN ? QUIET_ROUNDS : this.#warnedRounds - 1);
       if (this.#engine.session.online || this.#warnedRounds > 0) this.#roundAfter(ROUND_MS);
       else this.#cancel = undefined;
@@ -74,15 +74,15 @@ export class CopyWatch {
    * Resolves to whether this device's signal to itself was lost: the node accepted the signal and answered a later
    * request, but the signal has not come back.
    */
-  async #goesElsewhere(): Promise<boolean> {
+  async #isOwnSignalLost(): Promise<boolean> {
     const { user: pool, device: to } = this.#account;
     const connection = await this.#engine.session.connection('auth');
     if (connection === undefined) return false;
-    this.#hasReturned = false;
+    this.#hasOwnSignalArrived = false;
     const sent = await connection.request({ type: 'signal', pool, to, body: this.#token });
-    if (sent === 'closed' || !sent.ok || this.#hasReturned) return false;
+    if (sent === 'closed' || !sent.ok || this.#hasOwnSignalArrived) return false;
     const pong = await connection.request({ type: 'ping' });
-    return pong !== 'closed' && pong.ok && !this.#hasReturned;
+    return pong !== 'closed' && pong.ok && !this.#hasOwnSignalArrived;
   }
 
   #setWarnedRounds(rounds: number): void {

@@ -5,7 +5,7 @@ import type { SchemaType } from '@rockpool/protocol';
 import { lines, MESSAGE_TEXT_BYTES_MAX, map, text, uint, utf8 } from '@rockpool/protocol';
 import { failed, succeeded } from '../../base/result.ts';
 import { cleanLines } from '../../base/text/clean-text.ts';
-import type { Acted } from '../../engine/feature.ts';
+import type { AsyncActionResult } from '../../engine/feature.ts';
 import type { SharedValues } from '../../identity/values/shared-values.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import type { Entry, Id } from '../../view/entries.ts';
@@ -35,7 +35,7 @@ export class Drafts {
   }
 
   /** `shown` is the pool's current view. */
-  async share(shown: PoolView, typed: string, replyTo?: Id): Acted {
+  async share(shown: PoolView, typed: string, replyTo?: Id): AsyncActionResult {
     const text = cleanLines(typed);
     const isTooLong = utf8(replyTo ?? '').length > ENTRY_ID_BYTES_MAX;
     if (isTooLong || utf8(text).length > MESSAGE_TEXT_BYTES_MAX)

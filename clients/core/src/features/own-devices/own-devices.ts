@@ -43,10 +43,10 @@ class OwnDevices implements DevicePluginOf<typeof ownDevices, OpenPool> {
   readonly #values: SharedValues;
   readonly #log: Log;
   readonly #firstSync: FirstSyncState;
-  readonly #copies: CopyWatch;
+  readonly #copyWatch: CopyWatch;
   readonly #sync: ValueSync;
   /** The ids (in hex) of the pools whose chains `#openListedPools` has requested from the nodes. */
-  readonly #asked = new Set<string>();
+  readonly #requestedPools = new Set<string>();
   #isListDue = false;
   #cancelSeen: (() => void) | undefined;
 
@@ -55,7 +55,7 @@ class OwnDevices implements DevicePluginOf<typeof ownDevices, OpenPool> {
     this.#scope = scope;
     this.#values = values;
     this.#log = logOf(engine.platform, 'own-devices');
-    this.#copies = new CopyWatch(engine, scope, account);
+    this.#copyWatch = new CopyWatch(engine, scope, account);
     this.#firstSync = new FirstSyncState(engine, account);
     this.#sync = new ValueSync({
       values,
@@ -74,7 +74,10 @@ class OwnDevices implements DevicePluginOf<typeof ownDevices, OpenPool> {
   }
 
   me({ devices, expiredDevices, wording, restore }: Me): Partial<Me> {
-    const [firstSync, copyWarning] = [this.#firstSync.check(restore ?? {}), this.#copies.warning];
+    const [firstSync, copyWarning] = [
+      this.#firstSync.check(restore ?? {}),
+      this.#copyWatch.warning,
+    ];
     const hasUnopened = [...this.#engine.pools.values()].some((it) => it.summary?.isUnopened);
     return {
       ...(firstSync && { firstSync }),
@@ -176,13 +179,13 @@ class OwnDevices implements DevicePluginOf<typeof ownDevices, OpenPool> {
     if (account === undefined || !session.online) return;
     this.#markSeen(toHex(account.device));
     this.#cancelSeen = this.#scope.after(LAST_SEEN_INTERVAL_MS, () => this.onOnline());
-    this.#copies.start();
+    this.#copyWatch.start();
   }
 
   onServerFrame(frame: ServerFrame): void {
     const self = this.#engine.account()?.device;
     if (frame.type === 'signal' && self && equalBytes(frame.from, self))
-      this.#copies.onSignal(frame.body);
+      this.#copyWatch.onSignal(frame.body);
   }
 
   onValuesChanged(section: string, keys: readonly string[], from: string | undefined): void {
@@ -220,9 +223,9 @@ class OwnDevices implements DevicePluginOf<typeof ownDevices, OpenPool> {
     const engine = this.#engine;
     for (const ref of listedPools(this.#values)) {
       const id = toHex(ref[1]);
-      if (this.#asked.size >= USER_POOLS_MAX) return;
-      if (engine.pools.has(id) || this.#asked.has(id)) continue;
-      this.#asked.add(id);
+      if (this.#requestedPools.size >= USER_POOLS_MAX) return;
+      if (engine.pools.has(id) || this.#requestedPools.has(id)) continue;
+      this.#requestedPools.add(id);
       if ((await engine.chains.refreshPool(ref)) === 'ok') await engine.openPool(ref);
     }
   }

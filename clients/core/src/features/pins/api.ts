@@ -1,6 +1,6 @@
 // Declares the action with which owners pin messages or mark them as important.
 
-import type { Acted } from '../../engine/feature.ts';
+import type { AsyncActionResult } from '../../engine/feature.ts';
 import { inPool } from '../../engine/feature.ts';
 import type { FileEntry, Id, TextEntry } from '../../view/entries.ts';
 
@@ -38,7 +38,12 @@ export const pins = {
      */
     markEntry:
       inPool<
-        (poolId: Id, entryId: Id, mark: 'pin' | 'important' | 'confirm', isOn: boolean) => Acted
+        (
+          poolId: Id,
+          entryId: Id,
+          mark: 'pin' | 'important' | 'confirm',
+          isOn: boolean,
+        ) => AsyncActionResult
       >(),
   },
 } as const;

@@ -2,7 +2,7 @@
 
 import { array, map, uint } from '@rockpool/protocol';
 import { failuresOf } from '../../base/result.ts';
-import type { Acted } from '../../engine/feature.ts';
+import type { AsyncActionResult } from '../../engine/feature.ts';
 import { forPrograms, inPool } from '../../engine/feature.ts';
 import { anyText, flag } from '../../engine/input.ts';
 import type { SendOptions } from '../../pool/write-message.ts';
@@ -88,7 +88,7 @@ export const failed = failuresOf(ERRORS);
  * Bounds the lists that programs pass in. It is far above a poll's limit, so that too many options fail with
  * POLL_INVALID instead of a generic error.
  */
-const GIVEN_MAX = 1_000;
+const INPUT_ITEMS_MAX = 1_000;
 
 export const polls = {
   name: 'polls',
@@ -96,20 +96,24 @@ export const polls = {
   actions: {
     /** Resolves with the id of the new entry. */
     createPoll: forPrograms(
-      [map({ question: anyText, options: array(anyText, GIVEN_MAX) }, { isMultiple: flag })],
-      inPool<(poolId: Id, poll: NewPoll) => Acted<{ readonly entryId: Id }>>(),
+      [map({ question: anyText, options: array(anyText, INPUT_ITEMS_MAX) }, { isMultiple: flag })],
+      inPool<(poolId: Id, poll: NewPoll) => AsyncActionResult<{ readonly entryId: Id }>>(),
     ),
     /** Works like `createPoll`, but takes a `sendId`, so that a client can retry without sending the poll twice. */
     sendPoll:
       inPool<
-        (poolId: Id, poll: NewPoll, options?: PollOptions) => Acted<{ readonly entryId: Id }>
+        (
+          poolId: Id,
+          poll: NewPoll,
+          options?: PollOptions,
+        ) => AsyncActionResult<{ readonly entryId: Id }>
       >(),
     /** Replaces this person's vote. `choices` are indexes of options, from 0. An empty list withdraws the vote. */
     vote: forPrograms(
-      ['entry', array(uint(), GIVEN_MAX)],
-      inPool<(poolId: Id, entryId: Id, choices: readonly number[]) => Acted>(),
+      ['entry', array(uint(), INPUT_ITEMS_MAX)],
+      inPool<(poolId: Id, entryId: Id, choices: readonly number[]) => AsyncActionResult>(),
     ),
     /** The poll's author or an owner can close it. A closed poll cannot be reopened. */
-    closePoll: forPrograms(['entry'], inPool<(poolId: Id, entryId: Id) => Acted>()),
+    closePoll: forPrograms(['entry'], inPool<(poolId: Id, entryId: Id) => AsyncActionResult>()),
   },
 } as const;

@@ -1,7 +1,7 @@
 // Creates polls, writes votes, and aggregates the votes into each poll's result.
 
 import { succeeded } from '../../base/result.ts';
-import type { Acted, DevicePluginOf } from '../../engine/feature.ts';
+import type { AsyncActionResult, DevicePluginOf } from '../../engine/feature.ts';
 import type { PoolWithMessages } from '../../pool/open-pool.ts';
 import type { MessageWithRelations } from '../../pool/relations/aggregate-entry.ts';
 import type { Relation } from '../../pool/relations/relations.ts';
@@ -58,7 +58,7 @@ function aggregate(
     VOTE.has,
   )) {
     votes.delete(user);
-    if (value.length > 0 && isAllowed(value, asked.options.length, isMultiple))
+    if (value.length > 0 && isValidVote(value, asked.options.length, isMultiple))
       votes.set(user, value);
   }
   const options = asked.options.map((text, place) => ({
@@ -78,7 +78,7 @@ function aggregate(
   };
 }
 
-function isAllowed(choices: readonly number[], options: number, isMultiple: boolean): boolean {
+function isValidVote(choices: readonly number[], options: number, isMultiple: boolean): boolean {
   return (isMultiple || choices.length <= 1) && choices.every((place) => place < options);
 }
 
@@ -86,7 +86,7 @@ async function createPoll(
   openPool: PoolWithMessages,
   poll: NewPoll,
   options?: PollOptions,
-): Acted<{ readonly entryId: Id }> {
+): AsyncActionResult<{ readonly entryId: Id }> {
   const text = textOfPoll(poll);
   if (text === undefined) return failed('POLL_INVALID');
   const write = await prepareMessage(openPool, { ...options, whisperTo: undefined });
@@ -95,18 +95,22 @@ async function createPoll(
   return write.value({ text }, (of) => [relation('poll', { v: 1, of, multiple })]);
 }
 
-function vote(openPool: PoolWithMessages, entryId: Id, given: readonly number[]): Acted {
+function vote(
+  openPool: PoolWithMessages,
+  entryId: Id,
+  given: readonly number[],
+): AsyncActionResult {
   return withMessage(openPool, entryId, async ({ poll }, of) => {
     if (poll === undefined) return failed('POLL_UNKNOWN');
     if (poll.isClosed) return failed('POLL_CLOSED');
     const choices = [...new Set(given)];
-    if (!isAllowed(choices, poll.options.length, poll.isMultiple)) return failed('POLL_CHOICE');
+    if (!isValidVote(choices, poll.options.length, poll.isMultiple)) return failed('POLL_CHOICE');
     await openPool.writeSecond('vote', { v: 1, of, choices });
     return succeeded();
   });
 }
 
-function closePoll(openPool: PoolWithMessages, entryId: Id): Acted {
+function closePoll(openPool: PoolWithMessages, entryId: Id): AsyncActionResult {
   return withMessage(openPool, entryId, async ({ poll }, of) => {
     if (poll === undefined) return failed('POLL_UNKNOWN');
     if (poll.isClosed) return succeeded();

@@ -1,7 +1,7 @@
 // Declares the action that pins or archives a pool in a person's list. docs/using/pools.md describes the feature for
 // users.
 
-import type { Acted } from '../../engine/feature.ts';
+import type { AsyncActionResult } from '../../engine/feature.ts';
 import { inPool } from '../../engine/feature.ts';
 import type { Id } from '../../view/entries.ts';
 
@@ -18,7 +18,7 @@ export const poolList = {
   name: 'pool-list',
   actions: {
     /** Pins or archives a pool on all devices of the person, or undoes that. */
-    setListPlace: inPool<(poolId: Id, place: ListPlace | 'usual') => Acted>({
+    setListPlace: inPool<(poolId: Id, place: ListPlace | 'usual') => AsyncActionResult>({
       isLocal: true,
       isNotForOwnPool: true,
     }),

@@ -1,7 +1,7 @@
 // Declares the actions that create pools and change their members and rules.
 
 import { failuresOf } from '../../base/result.ts';
-import type { Acted } from '../../engine/feature.ts';
+import type { AsyncActionResult } from '../../engine/feature.ts';
 import { atOnce, inPool, onDevice } from '../../engine/feature.ts';
 import type { InviteNames } from '../../view/client.ts';
 import type { Id } from '../../view/entries.ts';
@@ -86,23 +86,25 @@ export const pools = {
   name: 'pools',
   errors: ERRORS,
   actions: {
-    createPool: onDevice<(name: string) => Acted<{ readonly poolId: Id }>>({ order: 'queued' }),
+    createPool: onDevice<(name: string) => AsyncActionResult<{ readonly poolId: Id }>>({
+      order: 'queued',
+    }),
     /** Only owners can rename a pool. */
-    renamePool: inPool<(poolId: Id, name: string) => Acted>({ isNotForOwnPool: true }),
+    renamePool: inPool<(poolId: Id, name: string) => AsyncActionResult>({ isNotForOwnPool: true }),
     /**
      * `uses` is how many people the link admits (1 by default). `days` is how long the link is valid, from 1 to 30 (7
      * by default). A private chat cannot have invites.
      */
-    invite: inPool<(poolId: Id, uses?: number, days?: number) => Acted<InviteView>>({
+    invite: inPool<(poolId: Id, uses?: number, days?: number) => AsyncActionResult<InviteView>>({
       isNotForOwnPool: true,
       order: 'queued',
     }),
-    withdrawInvite: inPool<(poolId: Id, inviteId: Id) => Acted>({
+    withdrawInvite: inPool<(poolId: Id, inviteId: Id) => AsyncActionResult>({
       isNotForOwnPool: true,
       order: 'queued',
     }),
     /** Ends the membership of another user or of this person. The other members keep what that user wrote. */
-    endMembership: inPool<(poolId: Id, userId: Id) => Acted>({
+    endMembership: inPool<(poolId: Id, userId: Id) => AsyncActionResult>({
       isNotForOwnPool: true,
       order: 'queued',
       isLocal: true,
@@ -111,26 +113,27 @@ export const pools = {
      * Lets an owner end another user's membership and delete that user's texts and files for everybody. The action can
      * be repeated.
      */
-    removeWithMessages: inPool<(poolId: Id, userId: Id) => Acted>({
+    removeWithMessages: inPool<(poolId: Id, userId: Id) => AsyncActionResult>({
       isNotForOwnPool: true,
       order: 'queued',
     }),
     /** Lets an owner silence a member, who can then only read, vote, and whisper to owners. */
-    setSilenced: inPool<(poolId: Id, userId: Id, isSilenced: boolean) => Acted>({
+    setSilenced: inPool<(poolId: Id, userId: Id, isSilenced: boolean) => AsyncActionResult>({
       isNotForOwnPool: true,
       order: 'queued',
     }),
-    setRole: inPool<(poolId: Id, userId: Id, role: 'owner' | 'member') => Acted>({
+    setRole: inPool<(poolId: Id, userId: Id, role: 'owner' | 'member') => AsyncActionResult>({
       isNotForOwnPool: true,
       order: 'queued',
     }),
     /** Lets an owner change the pool's settings, such as who may write. Those that are omitted stay as they are. */
-    setRules: inPool<(poolId: Id, rules: Partial<Omit<PoolRules, 'silenced'>>) => Acted>(),
+    setRules:
+      inPool<(poolId: Id, rules: Partial<Omit<PoolRules, 'silenced'>>) => AsyncActionResult>(),
     /**
      * Makes this device delete the pool's messages and files after `days`, even if the pool keeps them longer. With 0,
      * the device has no limit of its own.
      */
-    setKeptDaysHere: inPool<(poolId: Id, days: number) => Acted>({ isLocal: true }),
+    setKeptDaysHere: inPool<(poolId: Id, days: number) => AsyncActionResult>({ isLocal: true }),
     /** Clears a pool's `asksForOwner` for good, on all the person's devices. */
     declineSecondOwner: atOnce<(poolId: Id) => void>(),
     /** Removes a pool from `me.removedFrom`, on all the person's devices. */

@@ -16,7 +16,7 @@ import {
   utf8,
 } from '@rockpool/protocol';
 import type { ActionResult } from '../../base/result.ts';
-import { failedBy, succeeded } from '../../base/result.ts';
+import { failureFromRefusal, succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import { withLimitExplained } from '../../engine/pool-limit.ts';
 import { newestState } from '../../identity/chains/stored-chain.ts';
@@ -60,14 +60,15 @@ export async function createPool(
       return succeeded({ poolId });
     }
     naming.delete(poolId);
-    if (answer.code !== 'CHAIN_STALE') return withLimitExplained(engine, failedBy(answer));
+    if (answer.code !== 'CHAIN_STALE')
+      return withLimitExplained(engine, failureFromRefusal(answer));
     await engine.chains.refreshUser(account.user);
   }
   return failed('CHAIN_STALE');
 }
 
 /** An invite admits either the users with the given ids, for a year, or whoever has its link. */
-type Admitted =
+type Invitees =
   | { readonly userIds: readonly Id[] }
   | { readonly uses?: number | undefined; readonly days?: number | undefined };
 
@@ -75,7 +76,7 @@ type Admitted =
 export async function createInvite(
   engine: FeatureContext,
   openPool: OpenPool,
-  admitted: Admitted = {},
+  admitted: Invitees = {},
 ): Promise<ActionResult<InviteView>> {
   if (openPool.authors.chatPeople !== undefined) return failed('POOL_IS_CHAT');
   return signInvite(engine, openPool, admitted, 'member');
@@ -88,7 +89,7 @@ export async function createInvite(
 export async function signInvite(
   engine: FeatureContext,
   openPool: OpenPool,
-  admitted: Admitted,
+  admitted: Invitees,
   role: 'member' | 'owner',
 ): Promise<ActionResult<InviteView>> {
   const account = engine.account();
@@ -120,7 +121,7 @@ export async function signInvite(
     return { ok: true, value: await signStatement(engine, statement) };
   });
   if (submitted === 'offline') return failed('OFFLINE');
-  if (!submitted.ok) return failedBy(submitted);
+  if (!submitted.ok) return failureFromRefusal(submitted);
   const secret = { realm: account.realm, pool: openPool.ref, priv, pub };
   const urlOf = (link: InviteLink) =>
     `${engine.platform.sockets.origin}/#${encodeInviteLink(link)}`;
@@ -132,7 +133,7 @@ export async function signInvite(
   });
 }
 
-function termsOf(admitted: Admitted) {
+function termsOf(admitted: Invitees) {
   if ('userIds' in admitted) {
     const fields = { uses: admitted.userIds.length, for: admitted.userIds.map(fromHex) };
     return { fields, lifeMs: PERSONAL_INVITE_LIFE_MAX_MS };

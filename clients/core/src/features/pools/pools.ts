@@ -5,7 +5,7 @@ import { equalBytes, oneOf, POOL_NAME_BYTES_MAX, toCleanLine, toHex } from '@roc
 import { succeeded } from '../../base/result.ts';
 import { nameFailure } from '../../base/text/name-failure.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
-import type { Acted, DevicePluginOf } from '../../engine/feature.ts';
+import type { AsyncActionResult, DevicePluginOf } from '../../engine/feature.ts';
 import { leftPoolAtMs } from '../../engine/left-pools.ts';
 import { membershipChange } from '../../pool/members/membership-change.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
@@ -33,7 +33,7 @@ declare module '../../pool/sleep/summary.ts' {
 }
 
 /** This section of the shared values lists the pools in which the person has declined to choose a second owner. */
-const SOLE = 'sole';
+const SOLE_OWNER_SECTION = 'sole';
 const soleSchema = oneOf(1);
 
 export function start(
@@ -60,7 +60,7 @@ export function start(
       declineSecondOwner: (poolId) => {
         if (!engine.pools.has(poolId)) return;
         values
-          .set(SOLE, poolId, 1)
+          .set(SOLE_OWNER_SECTION, poolId, 1)
           .catch((cause) => engine.fail('An answer was not stored.', cause));
       },
       dismissRemoval: (poolId) => notices.dismiss(poolId),
@@ -81,7 +81,7 @@ export function start(
       const asksForOwner = () =>
         openPool.isOwner &&
         openPool.members.all().size >= SECOND_OWNER_FROM_MEMBERS &&
-        values.get(SOLE, openPool.id, soleSchema) === undefined &&
+        values.get(SOLE_OWNER_SECTION, openPool.id, soleSchema) === undefined &&
         isOnlyOwner(engine, openPool, openPool.userId);
       openPool.events.on('published', ({ hasInventedName }) => {
         if (!hasInventedName) invited.forget(openPool.id);
@@ -89,14 +89,14 @@ export function start(
       openPool.events.on('membersChanged', () => {
         if (leftPoolAtMs(openPool) === undefined) left.delete(openPool.id);
         else left.add(openPool.id);
-        if (openPool.isOwner && !wasOwner) tellOfOwnership(engine, openPool);
+        if (openPool.isOwner && !wasOwner) notifyOfOwnership(engine, openPool);
         wasOwner = openPool.isOwner;
         if (wasMember === openPool.isMember) return;
         wasMember = openPool.isMember;
         if (openPool.isMember) notices.dismiss(openPool.id);
         else {
           invited.forget(openPool.id);
-          tellOfRemoval(engine, openPool, notices);
+          notifyOfRemoval(engine, openPool, notices);
         }
       });
       return {
@@ -126,7 +126,7 @@ export function start(
   };
 }
 
-async function renamePool(openPool: OpenPool, typed: string): Acted {
+async function renamePool(openPool: OpenPool, typed: string): AsyncActionResult {
   if (!openPool.isOwner) return failed('POOL_OWNERS_ONLY');
   const name = toCleanLine(typed);
   const failure = nameFailure(name, POOL_NAME_BYTES_MAX);
@@ -136,7 +136,11 @@ async function renamePool(openPool: OpenPool, typed: string): Acted {
   return succeeded();
 }
 
-async function setSilenced(openPool: OpenPool, userId: string, isSilenced: boolean): Acted {
+async function setSilenced(
+  openPool: OpenPool,
+  userId: string,
+  isSilenced: boolean,
+): AsyncActionResult {
   if (!openPool.isOwner) return failed('POOL_OWNERS_ONLY');
   const role = openPool.members.all().get(userId)?.entry.role;
   if (role === undefined) return failed('CHAIN_UNKNOWN');
@@ -148,7 +152,7 @@ async function setSilenced(openPool: OpenPool, userId: string, isSilenced: boole
   return succeeded();
 }
 
-async function setRules(openPool: OpenPool, rules: Partial<PoolRules>): Acted {
+async function setRules(openPool: OpenPool, rules: Partial<PoolRules>): AsyncActionResult {
   if (!openPool.isOwner) return failed('POOL_OWNERS_ONLY');
   const current = new Map(Object.entries(openPool.rules.current));
   const changes = Object.entries(rules).filter(([key, value]) => value !== current.get(key));
@@ -159,7 +163,7 @@ async function setRules(openPool: OpenPool, rules: Partial<PoolRules>): Acted {
   return succeeded();
 }
 
-async function setKeptDaysHere(openPool: OpenPool, days: number): Acted {
+async function setKeptDaysHere(openPool: OpenPool, days: number): AsyncActionResult {
   if (parseRule('keptDays', `${days}`) === undefined) return failed('RULE_REFUSED');
   await openPool.keeping.setDaysHere(days);
   return succeeded();
@@ -182,13 +186,17 @@ function changeByOther(engine: FeatureContext, openPool: OpenPool) {
   };
 }
 
-function tellOfOwnership(engine: FeatureContext, openPool: OpenPool): void {
+function notifyOfOwnership(engine: FeatureContext, openPool: OpenPool): void {
   const change = changeByOther(engine, openPool);
   if (change) engine.notify('info', say('madeOwner', { name: change.name, pool: change.pool }));
 }
 
 /** Tells the person if somebody else has removed them, because the pool disappears from their list. */
-function tellOfRemoval(engine: FeatureContext, openPool: OpenPool, notices: RemovalNotices): void {
+function notifyOfRemoval(
+  engine: FeatureContext,
+  openPool: OpenPool,
+  notices: RemovalNotices,
+): void {
   const end = changeByOther(engine, openPool);
   if (end === undefined) return;
   const { name, pool, seq, timeMs } = end;

@@ -7,7 +7,7 @@ import type { FeatureContext } from '../../engine/context.ts';
 import { changePool, resultOf, type Submitted } from '../../identity/submit-chain-entry.ts';
 import { catchUp, namespacesOf, untilUploaded } from '../../mailbox/pool-namespaces.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
-import { entriesOfMember, ruleOnOwnLogs } from '../../pool/removal/member-ends.ts';
+import { endsForMemberStatement, writeOwnEndsAsRulings } from '../../pool/removal/member-ends.ts';
 import { RECORDS_PER_READ } from '../../records/limits.ts';
 import { deviceOf, type StoredRecord } from '../../records/logs/device-log.ts';
 import { entryId } from '../../records/logs/entry-id.ts';
@@ -30,12 +30,13 @@ export async function endMembership(
   if (userId !== openPool.userId && keepsLateMessages)
     namespacesOf(openPool).mail.onRemoving(userId);
   const leavesOthers = userId === openPool.userId && openPool.members.all().size > 1;
-  const rulings = leavesOthers && engine.session.online ? await ruleOnOwnLogs(openPool) : [];
+  const rulings =
+    leavesOthers && engine.session.online ? await writeOwnEndsAsRulings(openPool) : [];
   if (rulings.length > 0) await untilUploaded(openPool);
   const submitted = await changePool(engine, openPool.ref, () => {
     const member = openPool.members.all().get(userId);
     if (member === undefined) return undefined;
-    const entries = entriesOfMember(openPool, userId, rulings);
+    const entries = endsForMemberStatement(openPool, userId, rulings);
     return { v: 2, kind: 'pool.end', user: member.entry.user, ...entries };
   });
   const isDone = submitted !== 'offline' && !openPool.members.all().has(userId);

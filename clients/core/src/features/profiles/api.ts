@@ -1,7 +1,7 @@
 // Declares the actions that set the person's name and picture, this device's name, and a pool's picture.
 
 import { failuresOf } from '../../base/result.ts';
-import type { Acted } from '../../engine/feature.ts';
+import type { AsyncActionResult } from '../../engine/feature.ts';
 import { inPool, onDevice } from '../../engine/feature.ts';
 import type { Id } from '../../view/entries.ts';
 
@@ -44,22 +44,28 @@ export const profiles = {
   name: 'profiles',
   errors: ERRORS,
   actions: {
-    renameMe: onDevice<(name: string, hue: number) => Acted>({
+    renameMe: onDevice<(name: string, hue: number) => AsyncActionResult>({
       order: 'queued',
       opensAllPools: true,
     }),
     /** Names this device. The members of its pools see the name. */
-    renameDevice: onDevice<(name: string) => Acted>({ order: 'queued', opensAllPools: true }),
+    renameDevice: onDevice<(name: string) => AsyncActionResult>({
+      order: 'queued',
+      opensAllPools: true,
+    }),
     /** Sets the person's picture to a JPEG of at most PICTURE_BYTES_MAX. Without `image`, the picture is removed. */
-    setPicture: onDevice<(image?: Uint8Array) => Acted>({ order: 'queued', opensAllPools: true }),
+    setPicture: onDevice<(image?: Uint8Array) => AsyncActionResult>({
+      order: 'queued',
+      opensAllPools: true,
+    }),
     /**
      * Sets another name for this person in one pool. Without `name`, the usual name applies again. Members can still
      * learn the usual name.
      */
-    setAlias: inPool<(poolId: Id, name?: string) => Acted>(),
+    setAlias: inPool<(poolId: Id, name?: string) => AsyncActionResult>(),
     /** Sets another picture for this person in one pool. Without `image`, the usual picture applies again. */
-    setAliasPicture: inPool<(poolId: Id, image?: Uint8Array) => Acted>(),
+    setAliasPicture: inPool<(poolId: Id, image?: Uint8Array) => AsyncActionResult>(),
     /** Lets an owner set the pool's picture to a JPEG of at most PICTURE_BYTES_MAX. Without `image`, the picture is removed. */
-    setPoolPicture: inPool<(poolId: Id, image?: Uint8Array) => Acted>(),
+    setPoolPicture: inPool<(poolId: Id, image?: Uint8Array) => AsyncActionResult>(),
   },
 } as const;

@@ -10,7 +10,7 @@ import {
 import { succeeded } from '../../base/result.ts';
 import { nameFailure } from '../../base/text/name-failure.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
-import type { Acted, DevicePluginOf, PoolPluginOf } from '../../engine/feature.ts';
+import type { AsyncActionResult, DevicePluginOf, PoolPluginOf } from '../../engine/feature.ts';
 import type { PoolWithMessages } from '../../pool/open-pool.ts';
 import type { profiles } from './api.ts';
 import { failed } from './api.ts';
@@ -92,7 +92,7 @@ function poolPlugin(openPool: PoolWithMessages, pictures: Pictures): PoolPluginO
   };
 }
 
-async function setAlias(openPool: PoolWithMessages, typed: string | undefined): Acted {
+async function setAlias(openPool: PoolWithMessages, typed: string | undefined): AsyncActionResult {
   const name = toCleanLine(typed ?? '');
   const failure = typed === undefined ? undefined : nameFailure(name, FULL_NAME_BYTES_MAX);
   if (failure !== undefined) return failure;
@@ -106,7 +106,7 @@ async function setPicture(
   openPools: readonly PoolWithMessages[],
   image: Uint8Array | undefined,
   of?: 'alias' | 'pool',
-): Acted {
+): AsyncActionResult {
   const isJpeg = JPEG_START.every((byte, at) => image?.[at] === byte);
   if (image && (!isJpeg || image.length > PICTURE_BYTES_MAX)) return failed('PICTURE_REFUSED');
   const body = { v: 1, image: image ?? new Uint8Array(0), ...(of && { of }) } as const;

@@ -1,7 +1,7 @@
 // Declares reactions: emoji with which members respond to a text or file.
 
 import { failuresOf } from '../../base/result.ts';
-import type { Acted } from '../../engine/feature.ts';
+import type { AsyncActionResult } from '../../engine/feature.ts';
 import { inPool } from '../../engine/feature.ts';
 import type { Id } from '../../view/entries.ts';
 
@@ -43,6 +43,6 @@ export const reactions = {
   errors: ERRORS,
   actions: {
     /** Adds or removes this person's reaction, which is one emoji. Whispers cannot have reactions. */
-    react: inPool<(poolId: Id, entryId: Id, emoji: string, isOn: boolean) => Acted>(),
+    react: inPool<(poolId: Id, entryId: Id, emoji: string, isOn: boolean) => AsyncActionResult>(),
   },
 } as const;

@@ -1,7 +1,7 @@
 // Writes reactions, and aggregates them for each message.
 
 import { succeeded } from '../../base/result.ts';
-import type { Acted, DevicePluginOf } from '../../engine/feature.ts';
+import type { AsyncActionResult, DevicePluginOf } from '../../engine/feature.ts';
 import type { PoolWithMessages } from '../../pool/open-pool.ts';
 import type { MessageWithRelations } from '../../pool/relations/aggregate-entry.ts';
 import { relationKind } from '../../pool/relations/relations.ts';
@@ -36,7 +36,12 @@ export function start(): DevicePluginOf<typeof reactions, PoolWithMessages> {
   };
 }
 
-function react(openPool: PoolWithMessages, entryId: Id, typed: string, isOn: boolean): Acted {
+function react(
+  openPool: PoolWithMessages,
+  entryId: Id,
+  typed: string,
+  isOn: boolean,
+): AsyncActionResult {
   return withMessage(openPool, entryId, async ({ reactions = [] }, of) => {
     const emoji = asEmoji(typed);
     if (emoji === undefined) return failed('REACTION_NO_EMOJI');

@@ -1,6 +1,6 @@
 // Declares read receipts, with which members say that they have seen a message.
 
-import type { Acted } from '../../engine/feature.ts';
+import type { AsyncActionResult } from '../../engine/feature.ts';
 import { inPool, onDevice } from '../../engine/feature.ts';
 import type { Id } from '../../view/entries.ts';
 
@@ -25,8 +25,8 @@ export const receipts = {
   name: 'receipts',
   actions: {
     /** Sends a read receipt for the current text of this one message, even if `shareSeen` is off. */
-    markSeen: inPool<(poolId: Id, entryId: Id) => Acted>(),
+    markSeen: inPool<(poolId: Id, entryId: Id) => AsyncActionResult>(),
     /** Turns read receipts on or off, for all pools and devices of this person. They are off by default. */
-    shareSeen: onDevice<(isShared: boolean) => Acted>(),
+    shareSeen: onDevice<(isShared: boolean) => AsyncActionResult>(),
   },
 } as const;

@@ -5,7 +5,7 @@ import { logOf } from '../../base/log.ts';
 import { succeeded } from '../../base/result.ts';
 import { Soon } from '../../base/soon.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
-import type { Acted, DevicePluginOf, PoolPluginOf } from '../../engine/feature.ts';
+import type { AsyncActionResult, DevicePluginOf, PoolPluginOf } from '../../engine/feature.ts';
 import type { PoolWithLogs, PoolWithMessages } from '../../pool/open-pool.ts';
 import type { Aggregator, MessageWithRelations } from '../../pool/relations/aggregate-entry.ts';
 import { relationKind } from '../../pool/relations/relations.ts';
@@ -13,7 +13,7 @@ import type { Lengths } from '../../pool/unread/read-markers.ts';
 import { withMessage } from '../../pool/write-message.ts';
 import type { StoredRecord } from '../../records/logs/device-log.ts';
 import { deviceOf } from '../../records/logs/device-log.ts';
-import { recordPlace } from '../../records/logs/entry-id.ts';
+import { positionOfEntry } from '../../records/logs/entry-id.ts';
 import type { Aggregations, Id } from '../../view/entries.ts';
 import type { receipts } from './api.ts';
 import { SEEN_DELAY_MS, SEEN_MEMBERS_MAX } from './limits.ts';
@@ -48,15 +48,15 @@ class Receipts implements PoolPluginOf<typeof receipts> {
   readonly #sharesSeen: () => boolean;
   readonly #seen = new SeenLengths();
   /** The person's read positions that have not been written as receipts yet, by log key. */
-  readonly #due = new Map<string, number>();
-  readonly #telling: Soon;
+  readonly #unreportedPositions = new Map<string, number>();
+  readonly #delayedWrite: Soon;
 
   constructor(openPool: PoolWithMessages & PoolWithLogs, sharesSeen: () => boolean) {
     const { platform } = openPool.scope;
     this.#openPool = openPool;
     this.#sharesSeen = sharesSeen;
     // If this write fails or is stopped, the receipt for the next message that the person sees covers the earlier ones.
-    this.#telling = new Soon(openPool.scope, SEEN_DELAY_MS, () =>
+    this.#delayedWrite = new Soon(openPool.scope, SEEN_DELAY_MS, () =>
       logOf(platform, 'receipts').spawn(this.#writeReceipts(), 'A read receipt was not written.'),
     );
     openPool.events.on('read', (lengths) => this.#onRead(lengths));
@@ -90,7 +90,7 @@ class Receipts implements PoolPluginOf<typeof receipts> {
     };
     // Read positions do not count for an edited important message, because a log's length does not say which version
     // somebody has seen.
-    const readers = isImportant && lastEdit ? [] : this.#seen.usersOf(...recordPlace(entry.id));
+    const readers = isImportant && lastEdit ? [] : this.#seen.usersOf(...positionOfEntry(entry.id));
     const ofThisText = lastEdit ? relations.slice(relations.indexOf(lastEdit) + 1) : relations;
     const acknowledging = ofThisText.filter(ACKNOWLEDGE.has).map(({ user }) => user);
     const seenBy = [...new Set([...readers.filter(hasText), ...acknowledging])]
@@ -99,7 +99,7 @@ class Receipts implements PoolPluginOf<typeof receipts> {
     return seenBy.length > 0 ? { seenBy } : {};
   }
 
-  #acknowledge(entryId: Id): Acted {
+  #acknowledge(entryId: Id): AsyncActionResult {
     const openPool = this.#openPool;
     return withMessage(openPool, entryId, async ({ seenBy = [] }, of) => {
       if (!seenBy.includes(openPool.userId))
@@ -111,15 +111,15 @@ class Receipts implements PoolPluginOf<typeof receipts> {
   #onRead(lengths: Lengths): void {
     if (!this.#sharesSeen() || this.#openPool.isOwn) return;
     for (const [logKey, length] of lengths)
-      if (this.#isReported(logKey)) this.#due.set(logKey, length);
-    if (this.#due.size > 0) this.#telling.request();
+      if (this.#needsReceipts(logKey)) this.#unreportedPositions.set(logKey, length);
+    if (this.#unreportedPositions.size > 0) this.#delayedWrite.request();
   }
 
   /**
    * [CON-3] Returns whether to write read receipts for this log. Each receipt goes to every device, so in a large pool
    * they are written only for important messages.
    */
-  #isReported(logKey: string): boolean {
+  #needsReceipts(logKey: string): boolean {
     const { authors, members, ignored, entries, userId, deviceId, logs, keeping } = this.#openPool;
     const author = authors.userOf(deviceOf(logKey)) ?? userId;
     if (author === userId || ignored.isBlocked(author) || logs.isSecond(logKey)) return false;
@@ -127,7 +127,7 @@ class Receipts implements PoolPluginOf<typeof receipts> {
     return entries.aggregations.kept().some((entry) => {
       const { id, importance, seenBy = [] } = entry;
       const isEdited = entry.kind === 'text' && entry.versions !== undefined;
-      if (!importance || isEdited || recordPlace(id)[0] !== logKey) return false;
+      if (!importance || isEdited || positionOfEntry(id)[0] !== logKey) return false;
       const written = entries.aggregations.writtenOf(id);
       return !seenBy.includes(userId) && !(written && keeping.isHistoryFor(deviceId, written));
     });
@@ -135,8 +135,8 @@ class Receipts implements PoolPluginOf<typeof receipts> {
 
   async #writeReceipts(): Promise<void> {
     const openPool = this.#openPool;
-    const due = this.#sharesSeen() ? [...this.#due] : [];
-    this.#due.clear();
+    const due = this.#sharesSeen() ? [...this.#unreportedPositions] : [];
+    this.#unreportedPositions.clear();
     const updates = due.filter(
       ([key, length]) => length > this.#seen.lengthOf(key, openPool.userId),
     );

@@ -15,7 +15,7 @@ import {
   userHandle,
 } from '@rockpool/protocol';
 import type { ActionResult } from '../../base/result.ts';
-import { failedBy } from '../../base/result.ts';
+import { failureFromRefusal } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import type { Account } from '../../identity/account.ts';
 import { PLACEHOLDER_ID } from '../../identity/chains/placeholder.ts';
@@ -91,7 +91,8 @@ async function create(
     ...attest(party, signed.coseKey, registrationChallenge(hello.nonce, handle)),
     ...(await admissionFields(engine, admission, hello.realm, handle)),
   });
-  if (answer === 'closed' || !answer.ok) return failedBy(answer === 'closed' ? 'offline' : answer);
+  if (answer === 'closed' || !answer.ok)
+    return failureFromRefusal(answer === 'closed' ? 'offline' : answer);
   const done = await finishAccount(engine, connection, unfinished);
   if (done.ok) tried.delete(engine);
   return done;

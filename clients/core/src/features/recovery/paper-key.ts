@@ -11,12 +11,12 @@ import {
   type UserState,
 } from '@rockpool/protocol';
 import type { ActionResult } from '../../base/result.ts';
-import { failed, failedBy, succeeded } from '../../base/result.ts';
+import { failed, failureFromRefusal, succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import { newestState } from '../../identity/chains/stored-chain.ts';
 import { paperKeyOf, signByPaperKey } from '../../identity/paper-signer.ts';
 import { type AccountChange, changeAccount } from '../account/change-account.ts';
-import { refuseInvite } from '../sign-in/sign-in.ts';
+import { unusableInviteFailure } from '../sign-in/sign-in.ts';
 import { resumeAccount } from '../sign-in/unfinished-account.ts';
 
 /**
@@ -31,7 +31,7 @@ export async function createPaperKey(engine: FeatureContext): Promise<ActionResu
   // device in, the caller does not need the new text.
   const resumed = await resumeAccount(engine);
   if (!resumed.ok) return resumed;
-  return (engine.account() ? undefined : await refuseInvite(engine)) ?? succeeded(text);
+  return (engine.account() ? undefined : await unusableInviteFailure(engine)) ?? succeeded(text);
 }
 
 /**
@@ -45,7 +45,7 @@ export async function addPaperKey(
   removalsOf?: (state: UserState) => AccountChange['change'],
 ): Promise<ActionResult> {
   const secret = readPaperText(text);
-  if (!secret.ok) return failedBy(secret);
+  if (!secret.ok) return failureFromRefusal(secret);
   const paper = paperKeyOf(engine.platform.crypto, secret.value);
   const recovery = paperKeyHash(paper.point);
   const changeOf = (state: UserState): AccountChange => {

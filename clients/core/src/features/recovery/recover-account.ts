@@ -20,11 +20,11 @@ import {
   type UserState,
 } from '@rockpool/protocol';
 import type { ActionResult } from '../../base/result.ts';
-import { failedBy, reworded, succeeded } from '../../base/result.ts';
+import { failureFromRefusal, reworded, succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import { encodeDeviceAdd } from '../../identity/pairing/device-add-statement.ts';
 import { type PaperKey, paperKeyOf, signByPaperKey } from '../../identity/paper-signer.ts';
-import type { PasskeyTrial } from '../../identity/person/opener.ts';
+import type { PrfPromptResult } from '../../identity/person/opener.ts';
 import type { NodeConnection } from '../../net/session/node-connection.ts';
 import type { Ask } from '../../net/session/node-request.ts';
 import { openNodeConnection } from '../../net/session/open-node-connection.ts';
@@ -43,7 +43,7 @@ const TRIES_MAX = 3;
  * Remembers the result of asking the new passkey for its PRF secret. If adding the device fails, the retry can use that
  * result without another prompt.
  */
-const newTrials = new WeakMap<FeatureContext, PasskeyTrial | undefined>();
+const newPasskeyResults = new WeakMap<FeatureContext, PrfPromptResult | undefined>();
 
 /** With `makesPasskey`, the account also gets a new passkey in an authenticator that the person chooses. */
 export async function recoverAccount(
@@ -63,17 +63,17 @@ export async function recoverAccount(
       ok: true,
       value: state,
     }));
-    if (found === 'offline' || !found.ok) return failedBy(found);
+    if (found === 'offline' || !found.ok) return failureFromRefusal(found);
     const made = await registerPasskey(engine, hello.rpId, found.value);
     if (!made.ok) return made;
     const added = await submit(engine, paper, (state) =>
       passkeyChainEntry(engine, paper, state, made.value),
     );
     if (added === 'offline' || !added.ok) return refused(engine, paper, added);
-    newTrials.set(engine, await tryNewPasskey(engine, made.value));
+    newPasskeyResults.set(engine, await tryNewPasskey(engine, made.value));
   }
   const removed = removedIds.length > 0 && (await remove(engine, paper, removedIds));
-  if (removed && (removed === 'offline' || !removed.ok)) return failedBy(removed);
+  if (removed && (removed === 'offline' || !removed.ok)) return failureFromRefusal(removed);
   return addThisDevice(engine, paper, hello.realm);
 }
 
@@ -100,9 +100,11 @@ async function refused(
   paper: PaperKey,
   refusal: Refusal | 'offline',
 ): Promise<ActionResult> {
-  if (refusal === 'offline' || refusal.code !== 'CHAIN_QUOTA') return failedBy(refusal);
+  if (refusal === 'offline' || refusal.code !== 'CHAIN_QUOTA') return failureFromRefusal(refusal);
   const found = await withAccount(engine, paper, (ask, state) => storeChain(engine, ask, state));
-  return found === 'offline' || !found.ok ? failedBy(found) : limitFailure(engine, found.value.ref);
+  return found === 'offline' || !found.ok
+    ? failureFromRefusal(found)
+    : limitFailure(engine, found.value.ref);
 }
 
 function mistyped({ detail }: Refusal): ActionResult {
@@ -151,8 +153,8 @@ async function addThisDevice(
   const expiry = nowMs + DEVICE_LIFE_MAX_MS - EXPIRY_MARGIN_MS;
   const id = deviceId(points.sign);
   const account = { realm, user: added.value.ref, device: id, keys, expiry };
-  const [paperKey, trial] = [{ priv: paper.priv, pub: paper.point }, newTrials.get(engine)];
-  newTrials.delete(engine);
+  const [paperKey, trial] = [{ priv: paper.priv, pub: paper.point }, newPasskeyResults.get(engine)];
+  newPasskeyResults.delete(engine);
   await engine.auth.adoptAccount(account, { paperKey, ...(trial && { trial }) });
   return succeeded();
 }

@@ -17,7 +17,7 @@ export function findPaperKeyUse(
 ): ActionResult<PaperKeyUse> {
   const [chain, state] = [ownChain(engine), ownState(engine)];
   if (chain === undefined || state === undefined) return failed('AUTH_REQUIRED');
-  const { devices, passkeys, isKeyKnown } = usedAfter(engine, state, afterMs);
+  const { devices, passkeys, isKeyKnown } = addedWithPaperKey(engine, state, afterMs);
   const [deviceIds, passkeyIds] = [devices.map(toHex), passkeys.map(toHex)];
   const needsNewKey = isPaperKeyEnough(chain) && passkeys.length === passkeysOf(chain).length;
   const isNeeded = needsNewKey && isKeyKnown;
@@ -31,7 +31,7 @@ export async function undoPaperKeyUse(
   former?: string,
 ): Promise<ActionResult> {
   const removalsOf = (state: UserState) => {
-    const { devices, passkeys, isKeyKnown } = usedAfter(engine, state, afterMs);
+    const { devices, passkeys, isKeyKnown } = addedWithPaperKey(engine, state, afterMs);
     return {
       ...(devices.length === 0 ? {} : { devices }),
       ...(passkeys.length === 0 ? {} : { passkeys }),
@@ -54,7 +54,7 @@ export async function undoPaperKeyUse(
  * Returns what was added with the paper key after `afterMs`. This device and everything that was added before it are
  * never included.
  */
-function usedAfter(engine: FeatureContext, state: UserState, afterMs: number) {
+function addedWithPaperKey(engine: FeatureContext, state: UserState, afterMs: number) {
   const account = engine.account();
   const chain = account && engine.chains.user(account.user);
   if (account === undefined || chain === undefined)

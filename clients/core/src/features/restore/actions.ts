@@ -3,9 +3,9 @@
 
 import { type Bytes, readPaperText } from '@rockpool/protocol';
 import { logOf } from '../../base/log.ts';
-import { failedBy, succeeded } from '../../base/result.ts';
+import { failureFromRefusal, succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
-import type { Acted } from '../../engine/feature.ts';
+import type { AsyncActionResult } from '../../engine/feature.ts';
 import { passkeysOf } from '../../identity/chains/placeholder.ts';
 import type { UserChain } from '../../identity/chains/stored-chain.ts';
 import { PASSKEY_FAILURES } from '../../identity/passkey-failures.ts';
@@ -28,7 +28,7 @@ export async function setRestorable(
   engine: FeatureContext,
   syncRuns: SyncRuns,
   isOn: boolean,
-): Acted {
+): AsyncActionResult {
   const { ownPool: openPool, keyrings, trials } = syncRuns;
   const chain = openPool && engine.chains.user(openPool.ref);
   if (openPool === undefined || chain === undefined) return failed('CHAIN_AUTHORITY');
@@ -73,15 +73,15 @@ export async function restoreWithPaperKey(
   engine: FeatureContext,
   syncRuns: SyncRuns,
   text: string,
-): Acted {
+): AsyncActionResult {
   const secret = readPaperText(text);
-  if (!secret.ok) return failedBy(secret);
+  if (!secret.ok) return failureFromRefusal(secret);
   const { paperKeyOf } = await import('../../identity/paper-signer.ts');
   const { priv, point } = paperKeyOf(engine.platform.crypto, secret.value);
   return openWith(syncRuns, { paperKey: { priv, pub: point } });
 }
 
-async function openWith(syncRuns: SyncRuns, secrets: SignInSecrets): Acted {
+async function openWith(syncRuns: SyncRuns, secrets: SignInSecrets): AsyncActionResult {
   if (!(await syncRuns.open(secrets))) return failed('RESTORE_UNAVAILABLE');
   return syncRuns.keyrings.isLocked ? failed('RESTORE_LOCKED') : succeeded();
 }

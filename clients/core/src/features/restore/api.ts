@@ -2,7 +2,7 @@
 // (docs/internals/protocol/restore.md).
 
 import { failuresOf } from '../../base/result.ts';
-import { type Acted, onDevice } from '../../engine/feature.ts';
+import { type AsyncActionResult, onDevice } from '../../engine/feature.ts';
 import type { Id } from '../../view/entries.ts';
 
 const ERRORS = {
@@ -96,8 +96,8 @@ export const restore = {
      * which can then decrypt the data, including what is already saved. If the action fails with RESTORE_NO_SECRET,
      * saving stays on, because the data can still be restored with the paper key or by pairing.
      */
-    setRestorable: onDevice<(isOn: boolean) => Acted>({ remote: 'here' }),
+    setRestorable: onDevice<(isOn: boolean) => AsyncActionResult>({ remote: 'here' }),
     /** Decrypts the saved data with the paper key, on a device whose passkey could not decrypt it. */
-    restoreWithPaperKey: onDevice<(text: string) => Acted>(),
+    restoreWithPaperKey: onDevice<(text: string) => AsyncActionResult>(),
   },
 } as const;

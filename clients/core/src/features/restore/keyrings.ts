@@ -170,7 +170,7 @@ export class Keyrings {
   async read(syncRun: SyncRun): Promise<void> {
     const { namespace } = syncRun;
     if (syncRun.isThorough) this.#merged.clear();
-    else this.#merged.add(toHex(this.#plan(syncRun).name));
+    else this.#merged.add(toHex(this.#plannedKeyring(syncRun).name));
     const unread = namespace.ofKind('person').filter(({ name }) => !this.#merged.has(toHex(name)));
     const items = new Map<Stream, readonly Item[]>();
     for await (const [stream, more] of namespace.readAll(unread))
@@ -195,7 +195,7 @@ export class Keyrings {
     // device would then encrypt the keyring's new key to a revoked key.
     if (statement === undefined || keyring === undefined || !knowsHead(statement, chain)) return [];
     const { point, since, head } = statement;
-    const priv = this.#pairOf(point)?.priv ?? (await this.#openSlot(syncRun, keyring));
+    const priv = this.#pairOf(point)?.priv ?? (await this.#decryptPersonKey(syncRun, keyring));
     const pair = priv?.length === 32 ? { priv, pub: point } : undefined;
     const older = decoded(
       pair && (await crypto.open?.(pair, keyring.older, this.#info)),
@@ -217,7 +217,7 @@ export class Keyrings {
     return [];
   }
 
-  async #openSlot(
+  async #decryptPersonKey(
     { openPool, secrets = {} }: SyncRun,
     keyring: Keyring,
   ): Promise<Bytes | undefined> {
@@ -239,7 +239,7 @@ export class Keyrings {
   }
 
   /** Returns the public keys to which this device would encrypt its keyring, and that keyring's name. */
-  #plan({ openPool, chain }: SyncRun) {
+  #plannedKeyring({ openPool, chain }: SyncRun) {
     const openers = this.openers(chain);
     const holders = [
       ...newestState(chain).devices.map(({ id }) => openPool.device(toHex(id))?.ecdh),
@@ -265,7 +265,7 @@ export class Keyrings {
         pairs: [pair],
         own: { point: pair.pub, since: head[0], seq: head[0] },
       });
-    const { holders, openers, name } = this.#plan(syncRun);
+    const { holders, openers, name } = this.#plannedKeyring(syncRun);
     // The stream must have both its items, the signed statement and the keyring. A failed `put` may have stored one.
     if (`${namespace.own('person', name)?.ranges}` !== '0,2' || !this.#merged.has(toHex(name))) {
       const encrypt = async (point: Bytes) => [

@@ -40,7 +40,7 @@ export async function readNewestMessage(
   const members = new Members(chains, newestState(chain));
   const openPool = { id, ref, members, scope, personKeys, self: account, deps: engine };
   const namespace = new Namespace(mailbox, openPool, () => {}, ['key', 'records']);
-  const records = (await readEnds(openPool, namespace)).flatMap((wire) => {
+  const records = (await readLastRecords(openPool, namespace)).flatMap((wire) => {
     const signed = decodeAnyRecord(wire.record);
     return signed.ok ? [{ ...signed.value, wire }] : [];
   });
@@ -74,7 +74,7 @@ export async function readNewestMessage(
 }
 
 /** Reads the last records of the most recently written logs. The same request also fetches the keys, which saves a round trip. */
-async function readEnds(
+async function readLastRecords(
   openPool: PoolForKeys,
   namespace: Namespace,
 ): Promise<readonly WireRecord[]> {

@@ -5,7 +5,7 @@ import { equalRefs, toHex } from '@rockpool/protocol';
 import { logOf } from '../../base/log.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import type { DevicePluginOf } from '../../engine/feature.ts';
-import { isJustMade, passkeysOf } from '../../identity/chains/placeholder.ts';
+import { isNewAccount, passkeysOf } from '../../identity/chains/placeholder.ts';
 import { newestState, type UserChain } from '../../identity/chains/stored-chain.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import type { PoolPlugin } from '../../pool/pool-plugin.ts';
@@ -55,7 +55,7 @@ export function start(
     onNewDevice: (secrets) => {
       const [openPool, chain] = [syncRuns.ownPool, engine.chains.user(user)];
       if (openPool === undefined || chain === undefined) return;
-      if (!isJustMade(chain)) return syncRuns.onNewDevice(secrets);
+      if (!isNewAccount(chain)) return syncRuns.onNewDevice(secrets);
       if (secrets.firstOpeners === undefined) return;
       const work = [
         syncRuns.keyrings.add(chain, { openers: secrets.firstOpeners }),

@@ -12,7 +12,7 @@ import {
 } from '@rockpool/protocol';
 import { logOf } from '../../base/log.ts';
 import type { FeatureContext, SignIn } from '../../engine/context.ts';
-import { FIRST_FILL_MS } from '../../engine/limits.ts';
+import { FIRST_MESSAGE_WAIT_MS } from '../../engine/limits.ts';
 import { hasUnreadNamespace } from '../../mailbox/pool-namespaces.ts';
 import { NotNow } from '../../mailbox/task.ts';
 import type { ListedPool, OpenPool } from '../../pool/open-pool.ts';
@@ -32,7 +32,7 @@ export class SavedList {
   lacksPools = false;
   readonly #engine: FeatureContext;
   readonly #signIn: SignIn;
-  /** The keys are the pools that are open for the first time. A value is true during the pool's first FIRST_FILL_MS. */
+  /** The keys are the pools that are open for the first time. A value is true during the pool's first FIRST_MESSAGE_WAIT_MS. */
   readonly #firstPools = new WeakMap<OpenPool, boolean>();
   readonly #newest = new Map<Id, NewestMessage>();
   #rows: readonly AwaitedPool[] | undefined;
@@ -93,7 +93,7 @@ export class SavedList {
 
   onFirstOpening(openPool: OpenPool): void {
     this.#firstPools.set(openPool, true);
-    openPool.scope.after(FIRST_FILL_MS, () => {
+    openPool.scope.after(FIRST_MESSAGE_WAIT_MS, () => {
       this.#firstPools.set(openPool, false);
       this.#engine.changed();
     });

@@ -19,7 +19,11 @@ import { SHORT_ID_BYTES } from '../../mailbox/forms.ts';
 import type { Namespace, Stream } from '../../mailbox/namespace.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import { NotifyClient } from '../notifications/notify-client.ts';
-import { hasHeardNobody, planPushes, type Saying } from '../notifications/prepared-pushes.ts';
+import {
+  hasNoRecordsFromOthers,
+  planPushes,
+  type Saying,
+} from '../notifications/prepared-pushes.ts';
 import type { SyncRun } from './keyrings.ts';
 import { ALL_PUSHES_MAX, ONLINE_LIST_WAIT_MS, POOL_PUSHES_MAX } from './limits.ts';
 import { verified } from './proofs.ts';
@@ -67,7 +71,7 @@ export class SavedPushes {
         this.#engine.platform.clock.after(ONLINE_LIST_WAIT_MS, resolve),
       );
     for (const openPool of prepared) {
-      if (!hasHeardNobody(openPool) || isAnybodyOnline(openPool)) continue;
+      if (!hasNoRecordsFromOthers(openPool) || isAnybodyOnline(openPool)) continue;
       const streams = this.#streams('newDevice', openPool.ref);
       const pushes = await this.read(chain, 'newDevice', openPool.ref);
       const keys = await this.#client.serverKeys();

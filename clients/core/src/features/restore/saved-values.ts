@@ -61,7 +61,7 @@ export class SavedValues {
   /** Merges the saved sections, and the saved records of the given pools. */
   async read(syncRun: SyncRun, keyrings: Keyrings, openPools: readonly OpenPool[]): Promise<void> {
     const [{ namespace }, pair] = [syncRun, keyrings.pair(syncRun.chain)];
-    const wanted = pair && (await this.#wanted(pair, openPools));
+    const wanted = pair && (await this.#expectedStreams(pair, openPools));
     const listed = syncRun.isThorough
       ? []
       : namespace.ofKind('values').map(({ name }) => toHex(name));
@@ -116,7 +116,7 @@ export class SavedValues {
     openPools: readonly OpenPool[],
   ): Promise<readonly Stream[]> {
     const { namespace } = syncRun;
-    const wanted = await this.#wanted(pair, openPools);
+    const wanted = await this.#expectedStreams(pair, openPools);
     const cipher = new Cipher(this.#engine.platform, pointId(pair.pub), pair.priv);
     // The sections are uploaded first, in case there is not enough space for everything.
     const due = [...wanted.values()].filter(({ name }) => !this.#merged.has(toHex(name))).reverse();
@@ -157,7 +157,7 @@ export class SavedValues {
    * The sections are added after the last await, so that no section changes between computing its name and reading its
    * content.
    */
-  async #wanted({ priv, pub }: KeyPair, openPools: readonly OpenPool[]): Promise<Wanted> {
+  async #expectedStreams({ priv, pub }: KeyPair, openPools: readonly OpenPool[]): Promise<Wanted> {
     const [wanted, id]: [Wanted, Bytes] = [new Map(), pointId(pub)];
     const nameOf = (...content: Bytes[]) =>
       concatBytes(
@@ -166,7 +166,7 @@ export class SavedValues {
       );
     for (const openPool of openPools) {
       if (openPool.scope.isClosed || !(openPool.isOwn || openPool.view().mailbox?.isOn)) continue;
-      const records = fitting(await standingRecords(openPool), this.#engine.pools.size);
+      const records = recordsWithinQuota(await standingRecords(openPool), this.#engine.pools.size);
       const name = concatBytes(nameOf(...records.map(({ record }) => record)), openPool.ref[1]);
       wanted.set(toHex(name), { name, content: () => ({ records }) });
     }
@@ -200,7 +200,7 @@ function streamsOf({ namespace }: SyncRun, openPools: readonly OpenPool[]): read
   return namespace.ofKind('values').filter((it) => pools.has(poolOf(it)));
 }
 
-function fitting(records: readonly WireRecord[], pools: number): readonly WireRecord[] {
+function recordsWithinQuota(records: readonly WireRecord[], pools: number): readonly WireRecord[] {
   let bytes = 0;
   return records.slice(0, STANDING_RECORDS_MAX).filter(({ record, body }) => {
     bytes += record.length + (body?.length ?? 0) + RECORD_OVERHEAD_BYTES;

@@ -18,11 +18,11 @@ import { withLookUpTimeout } from './look-up.ts';
 import { SavedList } from './saved-list.ts';
 import { SavedPushes } from './saved-pushes.ts';
 import { SavedValues } from './saved-values.ts';
-import { Trials } from './trials.ts';
+import { PrfResults } from './trials.ts';
 
 export class SyncRuns {
   readonly keyrings: Keyrings;
-  readonly trials: Trials;
+  readonly trials: PrfResults;
   readonly list: SavedList;
   readonly service: MailboxService;
   readonly task: Task;
@@ -37,12 +37,12 @@ export class SyncRuns {
   readonly #pushes: SavedPushes;
   readonly #recheck: Task;
   /** These pools went to sleep with unsaved records, because the backup had failed. */
-  readonly #missed = new Set<string>();
+  readonly #sleptUnsaved = new Set<string>();
   readonly #lockedPauses = [...LOCKED_PAUSES_MS];
   /** The secrets from a passkey or the paper key. They stay in memory only until the backup has been read with them. */
   #secrets: SignInSecrets | undefined;
-  #switch: boolean | undefined;
-  #isStale = true;
+  #backupSetting: boolean | undefined;
+  #isListingStale = true;
   /**
    * A new device has only just fetched its chains, so it may read the backup without waiting for them to be refreshed.
    */
@@ -62,7 +62,7 @@ export class SyncRuns {
       ['person', 'values'],
     );
     this.keyrings = new Keyrings(engine, signIn);
-    this.trials = new Trials(engine, account.user[1]);
+    this.trials = new PrfResults(engine, account.user[1]);
     this.list = new SavedList(engine, signIn);
     this.#values = new SavedValues(engine, signIn);
     this.#pushes = new SavedPushes(engine, this.#namespace);
@@ -77,14 +77,14 @@ export class SyncRuns {
   }
 
   get isOn(): boolean {
-    return this.#switch === true;
+    return this.#backupSetting === true;
   }
 
   /** Call this method with each view of the person's own pool. `isOn` is undefined until the setting is known. */
   onSwitch(isOn: boolean | undefined): void {
-    if (isOn === this.#switch) return;
-    this.#switch = isOn;
-    this.#isStale ||= !this.#isNew;
+    if (isOn === this.#backupSetting) return;
+    this.#backupSetting = isOn;
+    this.#isListingStale ||= !this.#isNew;
     this.state = 'checking';
     this.#engine.changed();
     void this.task.run();
@@ -113,7 +113,7 @@ export class SyncRuns {
 
   /** Lists the backup again, because another device may have written to it. */
   lookUpAgain(): void {
-    this.#isStale = true;
+    this.#isListingStale = true;
     if (this.isWorking) this.task.runAfter(0);
   }
 
@@ -141,7 +141,7 @@ export class SyncRuns {
   /** Decrypts the backup with these secrets. Resolves to whether the backup could be read. */
   async open(secrets: SignInSecrets): Promise<boolean> {
     this.#secrets = secrets;
-    this.#isStale = true;
+    this.#isListingStale = true;
     await this.task.run();
     // A second run is needed if a run that was already under way failed before the requested run could begin.
     if (this.#secrets !== undefined) await this.task.run();
@@ -178,7 +178,7 @@ export class SyncRuns {
     const chain = this.#engine.chains.user(this.#signIn.account.user);
     if (openPool === undefined || chain === undefined) return;
     if (service.offer !== undefined && !service.hasBackup) this.#forgetSecrets();
-    if (this.#switch === false) await this.keyrings.forget('own');
+    if (this.#backupSetting === false) await this.keyrings.forget('own');
     await this.takeOpeners(chain);
     if (!this.isWorking || !(service.isUsable || this.#isNew)) return;
     const { length } = chain.entries;
@@ -206,7 +206,7 @@ export class SyncRuns {
       );
       if (isSaved) this.#onSaved();
     } catch (cause) {
-      this.#isStale = true;
+      this.#isListingStale = true;
       const isPassing = cause instanceof NotNow && ['later', 'off'].includes(cause.reason);
       this.state = !isPassing && this.#engine.session.online ? 'failed' : 'checking';
       throw cause;
@@ -223,12 +223,12 @@ export class SyncRuns {
 
   #onSaved(): void {
     this.state = 'saved';
-    for (const id of this.#missed) this.#engine.sleep.outdate(id);
-    this.#missed.clear();
+    for (const id of this.#sleptUnsaved) this.#engine.sleep.outdate(id);
+    this.#sleptUnsaved.clear();
   }
 
   onClosed(openPool: OpenPool): void {
-    if (this.due.delete(openPool) && this.isOn) this.#missed.add(openPool.id);
+    if (this.due.delete(openPool) && this.isOn) this.#sleptUnsaved.add(openPool.id);
   }
 
   get #mayWrite(): boolean {
@@ -248,8 +248,8 @@ export class SyncRuns {
       this,
       this.service.isUsable,
     ];
-    if (this.#isStale) {
-      this.#isStale = false;
+    if (this.#isListingStale) {
+      this.#isListingStale = false;
       await namespace.list();
     }
     await keyrings.read(syncRun);

@@ -9,8 +9,8 @@ import type { UserChain } from '../../identity/chains/stored-chain.ts';
 import {
   type Opener,
   openerChallenge,
-  type PasskeyTrial,
   PRF_INPUT,
+  type PrfPromptResult,
   wrapOpener,
 } from '../../identity/person/opener.ts';
 import { decoded } from '../../mailbox/forms.ts';
@@ -26,7 +26,7 @@ export async function askForOpener(
   { platform }: FeatureContext,
   rpId: string,
   allow: readonly Bytes[],
-): Promise<{ readonly trial: PasskeyTrial; readonly secret?: Bytes } | PasskeyFailure> {
+): Promise<{ readonly trial: PrfPromptResult; readonly secret?: Bytes } | PasskeyFailure> {
   const pair = await platform.crypto.createInviteKey();
   const challenge = openerChallenge(pair.pub);
   const signed = await platform.passkeys.authenticate({ rpId, challenge, allow, prf: PRF_INPUT });
@@ -45,19 +45,19 @@ export async function askForOpener(
 export async function tryNewPasskey(
   engine: FeatureContext,
   { id, rpId }: { readonly id: Bytes; readonly rpId: string },
-): Promise<PasskeyTrial | undefined> {
+): Promise<PrfPromptResult | undefined> {
   const asked = await askForOpener(engine, rpId, [id]);
   return typeof asked === 'string' ? undefined : asked.trial;
 }
 
-const ofEngine = new WeakMap<FeatureContext, Trials>();
+const ofEngine = new WeakMap<FeatureContext, PrfResults>();
 
 /** Returns undefined on a device that saves nothing, such as a device without an account. */
-export function trialsOf(engine: FeatureContext): Trials | undefined {
+export function prfResultsOf(engine: FeatureContext): PrfResults | undefined {
   return ofEngine.get(engine);
 }
 
-export class Trials {
+export class PrfResults {
   readonly #engine: FeatureContext;
   readonly #key: string;
   #all: TrialsRow['trials'] = [];
@@ -73,7 +73,7 @@ export class Trials {
     this.#all = row?.trials ?? this.#all;
   }
 
-  track(trial: PasskeyTrial): void {
+  track(trial: PrfPromptResult): void {
     const noted = { ...trial, timeMs: Math.floor(this.#engine.session.nowMs()) };
     this.#save([...this.#without(trial.credential), noted].slice(-PASSKEY_TRIALS_MAX));
   }

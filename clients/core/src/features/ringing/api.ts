@@ -1,7 +1,7 @@
 // Declares the API for calls that ring, and for the line that each call leaves in the conversation. The rules are in
 // docs/internals/protocol/live.md.
 
-import type { Acted } from '../../engine/feature.ts';
+import type { AsyncActionResult } from '../../engine/feature.ts';
 import { inPool } from '../../engine/feature.ts';
 import type { Id, PersonView } from '../../view/entries.ts';
 import type { PathError } from '../../view/pool.ts';
@@ -51,8 +51,8 @@ export const ringing = {
   name: 'ringing',
   actions: {
     /** Rings the other members if this device has just started a call in a small pool, and does nothing otherwise. */
-    ring: inPool<(poolId: Id) => Acted>(),
+    ring: inPool<(poolId: Id) => AsyncActionResult>(),
     /** Stops the ringing on all devices of this person, and tells the caller. */
-    declineCall: inPool<(poolId: Id, entryId: Id) => Acted>(),
+    declineCall: inPool<(poolId: Id, entryId: Id) => AsyncActionResult>(),
   },
 } as const;

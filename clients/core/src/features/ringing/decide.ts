@@ -22,7 +22,7 @@ export function isCall({ caller, steps }: Relations): boolean {
   return steps.some(({ user, value }) => user === caller && value === 'started');
 }
 
-interface Known {
+interface RingContext {
   readonly me: Id;
   /** The number of people who were called. */
   readonly called: number;
@@ -31,7 +31,7 @@ interface Known {
 }
 
 /** [RING-1] Derives the call's state for `me` from the steps that the caller and the people called have recorded. */
-export function ringOf({ caller, steps }: Relations, { me, called, untilMs }: Known): Ring {
+export function ringOf({ caller, steps }: Relations, { me, called, untilMs }: RingContext): Ring {
   const by = (step: Step) => steps.filter(({ value }) => value === step).map(({ user }) => user);
   const acceptedBy = by('accepted');
   const declinedBy = by('declined').filter((user) => user !== caller && !acceptedBy.includes(user));

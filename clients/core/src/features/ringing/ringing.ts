@@ -8,7 +8,7 @@ import { succeeded } from '../../base/result.ts';
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import { Soon } from '../../base/soon.ts';
 import type { FeatureContext } from '../../engine/context.ts';
-import type { Acted, DevicePluginOf } from '../../engine/feature.ts';
+import type { AsyncActionResult, DevicePluginOf } from '../../engine/feature.ts';
 import type { PoolWithMessages } from '../../pool/open-pool.ts';
 import {
   isTextOrFile,
@@ -17,7 +17,7 @@ import {
 } from '../../pool/relations/aggregate-entry.ts';
 import { relationKind } from '../../pool/relations/relations.ts';
 import { prepareMessage, withMessage } from '../../pool/write-message.ts';
-import { recordPlace } from '../../records/logs/entry-id.ts';
+import { positionOfEntry } from '../../records/logs/entry-id.ts';
 import { relation } from '../../records/logs/record-batch.ts';
 import type { Aggregations, Id } from '../../view/entries.ts';
 import type { PoolView } from '../../view/pool.ts';
@@ -70,10 +70,10 @@ interface TrackedCall {
 
 type Shown = Pick<PoolView, 'incomingCall' | 'ownCall' | 'awaitedInCall'>;
 /** Maps a caller's user id to the times at which that person's calls have rung on this device, across all pools. */
-type Rung = Map<Id, readonly number[]>;
+type RingTimesByCaller = Map<Id, readonly number[]>;
 
 export function start(engine: FeatureContext): DevicePluginOf<typeof ringing, PoolWithMessages> {
-  const rung: Rung = new Map();
+  const rung: RingTimesByCaller = new Map();
   return {
     pool: (openPool) => {
       const calls = new PoolRinging(engine, openPool, rung);
@@ -106,21 +106,21 @@ class PoolRinging {
   shown: Shown = {};
   readonly #engine: FeatureContext;
   readonly #openPool: PoolWithMessages;
-  readonly #rung: Rung;
+  readonly #ringTimes: RingTimesByCaller;
   /** The map's keys are the callers' user ids. */
-  readonly #heard = new Map<Id, TrackedCall>();
+  readonly #newestCalls = new Map<Id, TrackedCall>();
   readonly #soon: Soon;
   #cancelEnd: (() => void) | undefined;
 
-  constructor(engine: FeatureContext, openPool: PoolWithMessages, rung: Rung) {
+  constructor(engine: FeatureContext, openPool: PoolWithMessages, rung: RingTimesByCaller) {
     this.#engine = engine;
     this.#openPool = openPool;
-    this.#rung = rung;
+    this.#ringTimes = rung;
     this.#soon = new Soon(openPool.scope, 0, () => this.#update());
   }
 
   updateSoon(): void {
-    if (this.#heard.size > 0) this.#soon.request();
+    if (this.#newestCalls.size > 0) this.#soon.request();
   }
 
   aggregate({ entry, origin, relations }: MessageWithRelations): Aggregations {
@@ -139,7 +139,7 @@ class PoolRinging {
     );
     if (!present.some(([user]) => user === userId))
       return { ring: { state: 'accepted', acceptedBy: [], declinedBy: [] }, isFixed: true };
-    this.#hear(entry);
+    this.#trackCall(entry);
     const known = { me: userId, called: present.length - 1, untilMs: this.#untilMs(entry) };
     const ring = ringOf(call, known);
     return {
@@ -155,7 +155,7 @@ class PoolRinging {
    * [RING-2] A device that joins a call which is still ringing, as when two people call at once, accepts that call
    * instead of starting another.
    */
-  async ring(): Acted {
+  async ring(): AsyncActionResult {
     const openPool = this.#openPool;
     const { callers = [] } = openPool.view();
     const called = this.#others().length;
@@ -185,19 +185,19 @@ class PoolRinging {
     return chat?.state === 'starting' && !chat.needsAccepting ? [chat.partner.userId] : [];
   }
 
-  #hear({ id: entryId, author, timeMs }: Message): void {
+  #trackCall({ id: entryId, author, timeMs }: Message): void {
     const nowMs = this.#engine.session.nowMs();
-    const before = this.#heard.get(author.userId);
+    const before = this.#newestCalls.get(author.userId);
     if (!isRecent(timeMs, nowMs) || (before && before.timeMs >= timeMs)) return;
     const heardMs = this.#engine.platform.clock.nowMs();
     const heard: TrackedCall = { entryId, timeMs, heardMs, caller: 'unknown', written: new Set() };
-    this.#heard.set(author.userId, heard);
+    this.#newestCalls.set(author.userId, heard);
     if (before !== undefined) aggregateAgain(this.#openPool, before.entryId);
     this.#soon.request();
   }
 
   #untilMs({ id, author }: Message): number | undefined {
-    const heard = this.#heard.get(author.userId);
+    const heard = this.#newestCalls.get(author.userId);
     if (heard?.entryId !== id || heard.caller === 'gone') return undefined;
     const { session, platform } = this.#engine;
     const nowMs = session.nowMs();
@@ -207,7 +207,7 @@ class PoolRinging {
   }
 
   #calls(): { readonly heard: TrackedCall; readonly entry: Message; readonly ring: Ring }[] {
-    return [...this.#heard.values()].flatMap((heard) => {
+    return [...this.#newestCalls.values()].flatMap((heard) => {
       const entry = this.#openPool.entry(heard.entryId);
       return isTextOrFile(entry) && entry.ring ? [{ heard, entry, ring: entry.ring }] : [];
     });
@@ -225,7 +225,7 @@ class PoolRinging {
         aggregateAgain(openPool, entry.id);
     }
     const calls = this.#calls();
-    for (const { heard, ring } of calls) this.#time(heard, ring);
+    for (const { heard, ring } of calls) this.#trackDuration(heard, ring);
     const parts = calls.map(({ heard, entry, ring }) =>
       entry.mine ? this.#asCaller(heard, entry, ring) : this.#asCalled(heard, entry, ring),
     );
@@ -272,7 +272,7 @@ class PoolRinging {
   }
 
   /** [RING-5] Measures how long this device is in the call with somebody else, and writes the duration on leaving. */
-  #time(heard: TrackedCall, ring: Ring): void {
+  #trackDuration(heard: TrackedCall, ring: Ring): void {
     const openPool = this.#openPool;
     const { talk } = heard;
     if (talk === 'written') return;
@@ -317,12 +317,15 @@ class PoolRinging {
     const isOpen = state === 'ringing' || (state !== 'accepted' && heard.caller === 'there');
     if (isOpen && own.some(({ deviceId }) => deviceId === openPool.deviceId))
       this.#writeOnce(heard, 'accepted');
-    if (state === 'accepted') this.#rung.delete(caller.userId);
+    if (state === 'accepted') this.#ringTimes.delete(caller.userId);
     if (state === 'accepted' || state === 'declined') openPool.unread.markShown([entryId]);
     if (state !== 'ringing' || own.length > 0 || !this.#isWanted(pool, entry)) return {};
     if (heard.mayRing === undefined) {
-      const timesMs = withRing(this.#rung.get(caller.userId) ?? [], this.#engine.session.nowMs());
-      if (timesMs !== undefined) this.#rung.set(caller.userId, timesMs);
+      const timesMs = withRing(
+        this.#ringTimes.get(caller.userId) ?? [],
+        this.#engine.session.nowMs(),
+      );
+      if (timesMs !== undefined) this.#ringTimes.set(caller.userId, timesMs);
       heard.mayRing = timesMs !== undefined;
     }
     return heard.mayRing ? { incomingCall: { entryId, caller } } : {};
@@ -349,7 +352,7 @@ class PoolRinging {
   }
 }
 
-function write(openPool: PoolWithMessages, entryId: Id, step: Step): Acted {
+function write(openPool: PoolWithMessages, entryId: Id, step: Step): AsyncActionResult {
   return withMessage(openPool, entryId, async (_entry, of) => {
     await openPool.writeSecond('ring', { v: 1, of, step });
     return succeeded();
@@ -361,7 +364,7 @@ function write(openPool: PoolWithMessages, entryId: Id, step: Step): Acted {
  * aggregation must be invalidated explicitly.
  */
 function aggregateAgain(openPool: PoolWithMessages, entryId: Id): void {
-  const [logKey, seq] = recordPlace(entryId);
+  const [logKey, seq] = positionOfEntry(entryId);
   openPool.entries.aggregations.outdateRange(logKey, [seq, seq + 1], 'all');
   openPool.changed();
 }

@@ -1,6 +1,6 @@
 // Declares the API for searching messages and for jumping to an old message.
 
-import type { Acted } from '../../engine/feature.ts';
+import type { AsyncActionResult } from '../../engine/feature.ts';
 import { inPool, onDevice } from '../../engine/feature.ts';
 import type { FileEntry, Id, TextEntry } from '../../view/entries.ts';
 
@@ -53,18 +53,20 @@ export type JumpTarget =
 export const search = {
   name: 'search',
   actions: {
-    search: onDevice<(query: SearchQuery) => Acted<SearchResult>>(),
+    search: onDevice<(query: SearchQuery) => AsyncActionResult<SearchResult>>(),
     /**
      * Returns the possible ids of each given pool without reading any record. One action covers many pools, because
      * every action rebuilds the view.
      */
-    possibleIds: onDevice<(poolIds: readonly Id[]) => Acted<readonly PossibleIds[]>>(),
+    possibleIds: onDevice<(poolIds: readonly Id[]) => AsyncActionResult<readonly PossibleIds[]>>(),
     /**
      * Loads an entry into the pool's view: the one with the given id, the first from the given time on, or the first
      * unread one. If it is older than the view's `entries`, it appears with its neighbours in the view's `earlier`.
      * Resolves with the entry's id, if the entry exists.
      */
-    showFrom: inPool<(poolId: Id, from: JumpTarget) => Acted<{ readonly entryId?: Id }>>({
+    showFrom: inPool<
+      (poolId: Id, from: JumpTarget) => AsyncActionResult<{ readonly entryId?: Id }>
+    >({
       isLocal: true,
     }),
   },

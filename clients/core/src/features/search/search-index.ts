@@ -88,7 +88,7 @@ export class SearchIndex {
       range.to = length;
     }
     let remaining = share;
-    for (let next = this.#newestUnread(); next && remaining > 0; next = this.#newestUnread()) {
+    for (let next = this.#nextLogToIndex(); next && remaining > 0; next = this.#nextLogToIndex()) {
       const [key, range] = next;
       const { from, items, recordsRead } = await this.#logs.reader.summarize(key, 0, range.from);
       this.#add(items);
@@ -111,7 +111,7 @@ export class SearchIndex {
     return range;
   }
 
-  #newestUnread(): readonly [string, Range] | undefined {
+  #nextLogToIndex(): readonly [string, Range] | undefined {
     let newest: readonly [string, Range] | undefined;
     for (const entry of this.#ranges) {
       const { from, oldestMs } = entry[1];

@@ -8,7 +8,7 @@ import type { DevicePluginOf } from '../../engine/feature.ts';
 import type { PoolWithLogs, PoolWithMessages } from '../../pool/open-pool.ts';
 import { isTextOrFile, type Message } from '../../pool/relations/aggregate-entry.ts';
 import { deviceOf } from '../../records/logs/device-log.ts';
-import { entryId, entryPrefix, recordPlace } from '../../records/logs/entry-id.ts';
+import { entryId, entryPrefix, positionOfEntry } from '../../records/logs/entry-id.ts';
 import type { Summary } from '../../records/logs/log-summaries.ts';
 import type { Id } from '../../view/entries.ts';
 import type {
@@ -137,7 +137,7 @@ class Search {
         hits.push({ poolId: openPool.id, entry });
       }
     }
-    const seqOf = ({ entry }: SearchHit) => recordPlace(entry.id)[1];
+    const seqOf = ({ entry }: SearchHit) => positionOfEntry(entry.id)[1];
     hits.sort((a, b) => b.entry.timeMs - a.entry.timeMs || seqOf(b) - seqOf(a));
     const { limit } = filter;
     const progress =
@@ -169,7 +169,7 @@ async function findIn(
     ignored[entry.author.userId]?.how !== 'blocked';
   const { stored } = entries;
   if (filter.entryIds !== undefined) {
-    const ids = filter.entryIds.filter((id) => id === entryId(...recordPlace(id)));
+    const ids = filter.entryIds.filter((id) => id === entryId(...positionOfEntry(id)));
     return (await stored.at(ids, stored.readRelations)).filter(isTextOrFile).filter(isHit);
   }
   const found = new Map<string, Message>();

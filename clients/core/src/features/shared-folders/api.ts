@@ -3,7 +3,7 @@
 
 import { failuresOf } from '../../base/result.ts';
 import type { FileSource } from '../../blocks/files/file-source.ts';
-import { type Acted, inPool } from '../../engine/feature.ts';
+import { type AsyncActionResult, inPool } from '../../engine/feature.ts';
 import type { Id } from '../../view/entries.ts';
 import type { IfTaken } from './folder-index/on-demand-changes.ts';
 
@@ -176,20 +176,23 @@ export const sharedFolders = {
   errors: ERRORS,
   actions: {
     /** Returns the names of the folders that only the given computer keeps and that are not in the backup. */
-    foldersOnlyOn: inPool<(poolId: Id, deviceId: Id) => Acted<readonly string[]>>({
+    foldersOnlyOn: inPool<(poolId: Id, deviceId: Id) => AsyncActionResult<readonly string[]>>({
       isLocal: true,
     }),
     /**
      * Creates a folder that the pool backup keeps. All members may write in the folder or, with `isReadOnly`, only this
      * person and the current owners.
      */
-    startFolder: inPool<(poolId: Id, name: string, isReadOnly?: boolean) => Acted<Id>>(),
+    startFolder:
+      inPool<(poolId: Id, name: string, isReadOnly?: boolean) => AsyncActionResult<Id>>(),
     /**
      * If no computer has the folder, turning its backup off removes the folder, and turning it on again restores it.
      */
-    setFolderBackup: inPool<(poolId: Id, folder: Id, isOn: boolean) => Acted>(),
+    setFolderBackup: inPool<(poolId: Id, folder: Id, isOn: boolean) => AsyncActionResult>(),
     /** Resolves at once with what this device knows, and keeps the folder's listing up to date from then on. */
-    listFolder: inPool<(poolId: Id, folder: Id, listing: OnDemandListing) => Acted<OnDemandPage>>({
+    listFolder: inPool<
+      (poolId: Id, folder: Id, listing: OnDemandListing) => AsyncActionResult<OnDemandPage>
+    >({
       isLocal: true,
     }),
     /**
@@ -197,7 +200,7 @@ export const sharedFolders = {
      * has not reached the backup, `isEarlier` opens the last one that has.
      */
     openFolderFile: inPool<
-      (poolId: Id, folder: Id, path: string, isEarlier?: boolean) => Acted<FileSource>
+      (poolId: Id, folder: Id, path: string, isEarlier?: boolean) => AsyncActionResult<FileSource>
     >({
       isLocal: true,
     }),
@@ -214,26 +217,31 @@ export const sharedFolders = {
           file: FileSource,
           modifiedMs?: number,
           ifTaken?: IfTaken,
-        ) => Acted<'isThere' | undefined>
+        ) => AsyncActionResult<'isThere' | undefined>
       >(),
-    makeSubfolder: inPool<(poolId: Id, folder: Id, directory: string, name: string) => Acted>(),
+    makeSubfolder:
+      inPool<(poolId: Id, folder: Id, directory: string, name: string) => AsyncActionResult>(),
     /** `renameInFolder` and `deleteInFolder` also accept the path of a directory. */
-    renameInFolder: inPool<(poolId: Id, folder: Id, path: string, name: string) => Acted>(),
-    deleteInFolder: inPool<(poolId: Id, folder: Id, path: string) => Acted>(),
+    renameInFolder:
+      inPool<(poolId: Id, folder: Id, path: string, name: string) => AsyncActionResult>(),
+    deleteInFolder: inPool<(poolId: Id, folder: Id, path: string) => AsyncActionResult>(),
     /** Lists the newest deletions that can still be undone or, with `path`, only the deletion of that path. */
     listDeletedInFolder: inPool<
-      (poolId: Id, folder: Id, path?: string) => Acted<readonly OnDemandDeletion[]>
+      (poolId: Id, folder: Id, path?: string) => AsyncActionResult<readonly OnDemandDeletion[]>
     >({ isLocal: true }),
     /** Lists the earlier versions of a file that the backup has, newest first. */
     listFolderVersions: inPool<
-      (poolId: Id, folder: Id, path: string) => Acted<readonly OnDemandVersion[]>
+      (poolId: Id, folder: Id, path: string) => AsyncActionResult<readonly OnDemandVersion[]>
     >({ isLocal: true }),
     /** Restores an earlier version of a file. The version that it replaces stays in the file's history. */
-    restoreFolderVersion: inPool<(poolId: Id, folder: Id, path: string, hash: string) => Acted>(),
+    restoreFolderVersion:
+      inPool<(poolId: Id, folder: Id, path: string, hash: string) => AsyncActionResult>(),
     /**
      * Undoes a deletion. Resolves with the number of files that could not be restored because nobody has their content.
      */
     restoreInFolder:
-      inPool<(poolId: Id, folder: Id, path: string, deletedMs?: number) => Acted<number>>(),
+      inPool<
+        (poolId: Id, folder: Id, path: string, deletedMs?: number) => AsyncActionResult<number>
+      >(),
   },
 } as const;

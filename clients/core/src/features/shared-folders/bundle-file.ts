@@ -39,7 +39,7 @@ const manifestSchema = map(
   { times: array(uint(), BUNDLE_BATCHES_MAX) },
 );
 /** Each batch and each file adds at most this many bytes of overhead to the manifest. */
-export const LINE_BYTES = 48;
+export const MANIFEST_ENTRY_BYTES = 48;
 
 export interface BundleContent {
   readonly batches: readonly Bytes[];

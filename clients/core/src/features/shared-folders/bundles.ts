@@ -8,7 +8,7 @@ import { fileId } from '../../blocks/files/shared-file.ts';
 import { FREE_BYTES_RESERVED } from '../../blocks/limits.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import { deviceOf, type StoredRecord } from '../../records/logs/device-log.ts';
-import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
+import { entryId, positionOfEntry } from '../../records/logs/entry-id.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import type { RecordReader } from '../../records/readers.ts';
 import type { PoolView } from '../../view/pool.ts';
@@ -118,7 +118,7 @@ export class Bundles implements RecordReader {
 
   /** [POOL-15] Returns whether the sender is out of the pool, and its log was ended after the bundle's record. */
   isBeforeEnd({ id }: Bundle): boolean {
-    const [log, seq] = recordPlace(id);
+    const [log, seq] = positionOfEntry(id);
     const { chainEnds, logs } = this.#openPool;
     return seq < (chainEnds.endOf(log)?.count ?? 0) && !logs.isUnconfirmed([log, seq]);
   }
@@ -183,7 +183,7 @@ export class Bundles implements RecordReader {
 
   cut(logKey: string, length: number): void {
     for (const [key, { id }] of this.#known) {
-      const [log, seq] = recordPlace(id);
+      const [log, seq] = positionOfEntry(id);
       if (log === logKey && seq >= length) this.#forget(key);
     }
   }
@@ -251,7 +251,7 @@ export class Bundles implements RecordReader {
    * devices needs only its file there, because devices that were online got the record directly.
    */
   isUploaded({ id, to }: Bundle, { mailbox }: PoolView = this.#openPool.view()): boolean {
-    const [log, seq] = recordPlace(id);
+    const [log, seq] = positionOfEntry(id);
     const hasRecord =
       mailbox?.uploaded[log]?.some(([from, to]) => from <= seq && seq < to) === true;
     return (hasRecord || to?.length === 0) && mailbox?.files[id]?.state === 'left';

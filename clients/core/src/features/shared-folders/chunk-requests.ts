@@ -4,7 +4,12 @@ import { type Bytes, equalBytes } from '@rockpool/protocol';
 import { FOLDER_CHUNK, type FolderFrame, type FolderPiece } from '@rockpool/protocol/live';
 import type { Clock, TransferLimitPort } from '../../base/ports.ts';
 import { bytesOf } from './file-chunks.ts';
-import { DIRECT_FROM_BYTES, OPEN_BYTES_MAX, OPEN_REQUESTS_MAX, SILENCE_MS } from './limits.ts';
+import {
+  DIRECT_FROM_BYTES,
+  IN_FLIGHT_BYTES_MAX,
+  IN_FLIGHT_REQUESTS_MAX,
+  SILENCE_MS,
+} from './limits.ts';
 
 interface Request {
   readonly names: readonly [folder: Bytes, hash: Bytes, part: number];
@@ -35,7 +40,7 @@ export class ChunkRequests {
   /** This lane carries batches and the beginnings of files, so that they do not wait behind the later blocks of large files. */
   readonly #priorityLane: Lane = { waiting: [], openBytes: 0 };
   readonly #bulkLane: Lane = { waiting: [], openBytes: 0 };
-  readonly #open = new Map<number, Open>();
+  readonly #inFlight = new Map<number, Open>();
   #next = 0;
   #isSendDue = false;
   #isClosed = false;
@@ -61,9 +66,9 @@ export class ChunkRequests {
   }
 
   onPiece({ request, size, offset, data }: FolderPiece): void {
-    const open = this.#open.get(request);
+    const open = this.#inFlight.get(request);
     if (open === undefined) return;
-    this.#awaitAnswers();
+    this.#restartTimeout();
     if (data.length === 0 || size > open.bytesMax || size !== (open.content?.length ?? size)) {
       this.#end(request, open, data.length === 0 ? new Uint8Array() : undefined);
       return;
@@ -76,8 +81,9 @@ export class ChunkRequests {
 
   /** Sends all requests in flight again. Called when their responses may have been lost with a closed connection. */
   askAgain(): void {
-    for (const open of [...this.#open.values()].reverse()) this.#laneOf(open).waiting.unshift(open);
-    this.#open.clear();
+    for (const open of [...this.#inFlight.values()].reverse())
+      this.#laneOf(open).waiting.unshift(open);
+    this.#inFlight.clear();
     this.#priorityLane.openBytes = 0;
     this.#bulkLane.openBytes = 0;
     this.sendSoon();
@@ -93,7 +99,8 @@ export class ChunkRequests {
       if (isMeant(request)) request.resolve(undefined);
       else this.#laneOf(request).waiting.push(request);
     }
-    for (const [number, open] of this.#open) if (isMeant(open)) this.#end(number, open, undefined);
+    for (const [number, open] of this.#inFlight)
+      if (isMeant(open)) this.#end(number, open, undefined);
   }
 
   close(): void {
@@ -106,17 +113,17 @@ export class ChunkRequests {
   }
 
   #end(number: number, open: Open, content: Bytes | undefined): void {
-    this.#open.delete(number);
+    this.#inFlight.delete(number);
     this.#laneOf(open).openBytes -= open.bytesMax;
     open.resolve(content);
     this.sendSoon();
   }
 
   /** Restarts the timeout after which all requests fail if the other device sends nothing. */
-  #awaitAnswers(): void {
+  #restartTimeout(): void {
     this.#cancelSilence?.();
     this.#cancelSilence =
-      this.#open.size === 0 ? undefined : this.#deps.after(SILENCE_MS, () => this.#onSilence());
+      this.#inFlight.size === 0 ? undefined : this.#deps.after(SILENCE_MS, () => this.#onSilence());
   }
 
   #onSilence(): void {
@@ -130,24 +137,27 @@ export class ChunkRequests {
     this.#deps.after(0, () => {
       this.#isSendDue = false;
       this.#sendWaiting();
-      if (this.#open.size === 0 || this.#cancelSilence === undefined) this.#awaitAnswers();
+      if (this.#inFlight.size === 0 || this.#cancelSilence === undefined) this.#restartTimeout();
     });
   }
 
   #sendWaiting(): void {
-    const chunks = [...this.#openNext(this.#priorityLane), ...this.#openNext(this.#bulkLane)];
+    const chunks = [
+      ...this.#takeRequests(this.#priorityLane),
+      ...this.#takeRequests(this.#bulkLane),
+    ];
     if (chunks.length === 0) return;
     const openBytes = this.#priorityLane.openBytes + this.#bulkLane.openBytes;
     if (openBytes >= DIRECT_FROM_BYTES) this.#deps.openDirect();
     this.#deps.send({ type: 'get', parts: chunks });
   }
 
-  #openNext(lane: Lane) {
-    // Wait until the bytes in flight drop to half of OPEN_BYTES_MAX, so that many requests share one frame. A frame per
+  #takeRequests(lane: Lane) {
+    // Wait until the bytes in flight drop to half of IN_FLIGHT_BYTES_MAX, so that many requests share one frame. A frame per
     // request would cost more than the block itself.
-    if (lane.openBytes > OPEN_BYTES_MAX / 2) return [];
+    if (lane.openBytes > IN_FLIGHT_BYTES_MAX / 2) return [];
     const chunks: (readonly [number, Bytes, Bytes, number])[] = [];
-    while (this.#open.size < OPEN_REQUESTS_MAX && lane.openBytes < OPEN_BYTES_MAX) {
+    while (this.#inFlight.size < IN_FLIGHT_REQUESTS_MAX && lane.openBytes < IN_FLIGHT_BYTES_MAX) {
       const [request] = lane.waiting;
       if (request === undefined) break;
       const { names, bytesMax, resolve } = request;
@@ -155,7 +165,7 @@ export class ChunkRequests {
         break;
       lane.waiting.shift();
       this.#next = (this.#next + 1) % 2 ** 32;
-      this.#open.set(this.#next, { names, bytesMax, resolve, receivedBytes: 0 });
+      this.#inFlight.set(this.#next, { names, bytesMax, resolve, receivedBytes: 0 });
       lane.openBytes += bytesMax;
       chunks.push([this.#next, ...names]);
     }

@@ -4,7 +4,7 @@
 import { equalBytes, toHex } from '@rockpool/protocol';
 import { type FolderDefinition, folderIdOf } from '@rockpool/protocol/live';
 import { type Failure, succeeded } from '../../base/result.ts';
-import type { Acted } from '../../engine/feature.ts';
+import type { AsyncActionResult } from '../../engine/feature.ts';
 import { namespacesOf } from '../../mailbox/pool-namespaces.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import { refusalIfSilenced } from '../../pool/write-message.ts';
@@ -63,28 +63,34 @@ interface Kept {
 
 export class FolderRecords {
   readonly #openPool: OpenPool;
-  readonly #told: NewestRecords<FolderCopyRecord>;
+  readonly #copyRecords: NewestRecords<FolderCopyRecord>;
   /**
    * Each user's newest choice of whether always-on devices may keep a folder. All users' choices are tracked, because
    * the folder's definition, which says whose choice counts, may arrive later.
    */
-  readonly #kept: NewestRecords<Kept>;
-  readonly #backedUp: NewestRecords<BackedUp>;
+  readonly #alwaysOnChoices: NewestRecords<Kept>;
+  readonly #backupChoices: NewestRecords<BackedUp>;
   /** Tracks the folders that have ever been in the backup. */
   readonly #onceBackedUp: NewestRecords<true>;
   #view: Partial<PoolView> = {};
 
   constructor(openPool: OpenPool, changed: () => void) {
     this.#openPool = openPool;
-    this.#told = openPool.newestRecords({ read: (record) => this.#readTold(record), changed });
-    this.#kept = openPool.newestRecords({ read: (record) => this.#readKept(record), changed });
-    this.#backedUp = openPool.newestRecords({
-      read: (record) => this.#readBackedUp(record),
+    this.#copyRecords = openPool.newestRecords({
+      read: (record) => this.#readCopyRecord(record),
+      changed,
+    });
+    this.#alwaysOnChoices = openPool.newestRecords({
+      read: (record) => this.#readAlwaysOnChoice(record),
+      changed,
+    });
+    this.#backupChoices = openPool.newestRecords({
+      read: (record) => this.#readBackupChoice(record),
       changed,
     });
     this.#onceBackedUp = openPool.newestRecords({
       read: (record) => {
-        const [, word] = this.#readBackedUp(record) ?? [];
+        const [, word] = this.#readBackupChoice(record) ?? [];
         return word?.isOn ? [word.id, true] : undefined;
       },
       changed,
@@ -113,7 +119,7 @@ export class FolderRecords {
     const folders = new Map<string, RecordedFolder>();
     const newest = new Map<string, FolderCopyRecord>();
     // A device's newest record replaces the records that it wrote with its former keys.
-    for (const told of this.#told.all().toSorted((a, b) => a.timeMs - b.timeMs)) {
+    for (const told of this.#copyRecords.all().toSorted((a, b) => a.timeMs - b.timeMs)) {
       const device = members.deviceInUse(told.device, deps.session.nowMs());
       if (device === undefined || ignored.isBlocked(authors.userOf(device) ?? '')) continue;
       newest.set(`${told.id} ${device}`, { ...told, device });
@@ -121,13 +127,13 @@ export class FolderRecords {
     for (const { id, definition, device, copy, ...told } of newest.values()) {
       if (copy === undefined) continue;
       const writes = isWriter(definition, authors.userOf(device) ?? '') ? copy.writes : 0;
-      const sinceMs = this.#backedUp.of(id)?.timeMs ?? Infinity;
+      const sinceMs = this.#backupChoices.of(id)?.timeMs ?? Infinity;
       const isAllBackedUp = told.isAllBackedUp && told.timeMs >= sinceMs;
       const computer = { ...copy, writes, device, isAllBackedUp };
       const computers = [...(folders.get(id)?.computers ?? []), computer];
       folders.set(id, { definition, computers });
     }
-    for (const { id, definition, user } of this.#backedUp.all()) {
+    for (const { id, definition, user } of this.#backupChoices.all()) {
       if (folders.has(id) || !this.isBackedUp(id) || ignored.isBlocked(user)) continue;
       folders.set(id, { definition, computers: [] });
     }
@@ -166,7 +172,9 @@ export class FolderRecords {
 
   /** Returns whether the newest choice by a writer lets always-on devices keep the folder. */
   isKept(id: string, definition: FolderDefinition): boolean {
-    const words = this.#kept.all().filter((it) => it.id === id && isWriter(definition, it.user));
+    const words = this.#alwaysOnChoices
+      .all()
+      .filter((it) => it.id === id && isWriter(definition, it.user));
     return words.toSorted((a, b) => a.timeMs - b.timeMs).at(-1)?.isOn === true;
   }
 
@@ -176,7 +184,7 @@ export class FolderRecords {
 
   /** [FOLD-23] Returns the newest valid choice of whether the backup keeps the folder, or undefined if nobody has chosen. */
   backupOf(id: string): boolean | undefined {
-    return this.#backedUp.of(id)?.isOn;
+    return this.#backupChoices.of(id)?.isOn;
   }
 
   /** Returns whether the folder's backup is turned on and the pool has a backup. */
@@ -188,7 +196,7 @@ export class FolderRecords {
 
   /** Returns when the folder's backup was turned off, or undefined if it is on or was never set. */
   backupEndedMs(id: string): number | undefined {
-    const word = this.#backedUp.of(id);
+    const word = this.#backupChoices.of(id);
     return word?.isOn === false ? word.timeMs : undefined;
   }
 
@@ -203,7 +211,7 @@ export class FolderRecords {
    * longest, may, and so may whoever turned it off. An owner may too, unless the sharer turned it off.
    */
   mayBackUp(id: string): boolean {
-    const [{ userId, isOwner }, word] = [this.#openPool, this.#backedUp.of(id)];
+    const [{ userId, isOwner }, word] = [this.#openPool, this.#backupChoices.of(id)];
     const sharer = this.sharerOf(id);
     if (word?.isOn) return true;
     if (word === undefined) return (sharer ?? userId) === userId;
@@ -220,7 +228,7 @@ export class FolderRecords {
   /** Returns the removed folders whose files are still in the backup and that this person can restore. */
   ended(): readonly EndedFolder[] {
     const nowMs = this.#openPool.deps.session.nowMs();
-    return this.#backedUp.all().flatMap(({ id, definition, isOn, timeMs }) => {
+    return this.#backupChoices.all().flatMap(({ id, definition, isOn, timeMs }) => {
       const untilMs = timeMs + IN_BACKUP.endedMs;
       if (isOn || untilMs <= nowMs || !this.#onceBackedUp.of(id)) return [];
       const isKept =
@@ -238,10 +246,10 @@ export class FolderRecords {
   }
 
   /** Turns the folder's backup on or off, if this person is allowed to. A repeated request writes nothing. */
-  async changeBackup(id: string, isOn: boolean, joined?: FolderDefinition): Acted {
+  async changeBackup(id: string, isOn: boolean, joined?: FolderDefinition): AsyncActionResult {
     await this.#openPool.allEntries();
     const listed = joined ?? this.folders().get(id)?.definition;
-    const definition = listed ?? this.#backedUp.of(id)?.definition;
+    const definition = listed ?? this.#backupChoices.of(id)?.definition;
     if (definition === undefined) return failed('FOLDER_UNKNOWN');
     const { userId, isOwner } = this.#openPool;
     if (!this.mayWrite || !(isOwner || isWriter(definition, userId)))
@@ -261,8 +269,8 @@ export class FolderRecords {
   }
 
   #readStep(record: StoredRecord): FolderStep | undefined {
-    const [, told] = this.#readTold(record) ?? [];
-    if (told === undefined) return this.#readBackedUp(record)?.[1];
+    const [, told] = this.#readCopyRecord(record) ?? [];
+    if (told === undefined) return this.#readBackupChoice(record)?.[1];
     const { id, definition, device, copy } = told;
     return {
       id,
@@ -272,7 +280,7 @@ export class FolderRecords {
     };
   }
 
-  #readBackedUp(record: StoredRecord): readonly [string, BackedUp] | undefined {
+  #readBackupChoice(record: StoredRecord): readonly [string, BackedUp] | undefined {
     const body = record.header.kind === 'folderBackup' ? secondBodyOf(record) : undefined;
     const user = body && this.#openPool.authors.authorOf(record);
     if (body?.kind !== 'folderBackup' || !user) return undefined;
@@ -284,7 +292,7 @@ export class FolderRecords {
     return [id, { id, user, definition, isOn: on === 1, timeMs: record.header.ms }];
   }
 
-  #readTold(record: StoredRecord): readonly [string, FolderCopyRecord] | undefined {
+  #readCopyRecord(record: StoredRecord): readonly [string, FolderCopyRecord] | undefined {
     const body = record.header.kind === 'folder' ? secondBodyOf(record) : undefined;
     if (body?.kind !== 'folder') return undefined;
     const { definition, copy } = body;
@@ -296,7 +304,7 @@ export class FolderRecords {
     return [`${id} ${device}`, { id, device, definition, copy, isAllBackedUp, timeMs }];
   }
 
-  #readKept(record: StoredRecord): readonly [string, Kept] | undefined {
+  #readAlwaysOnChoice(record: StoredRecord): readonly [string, Kept] | undefined {
     const body = record.header.kind === 'folderKept' ? secondBodyOf(record) : undefined;
     const user = body && this.#openPool.authors.authorOf(record);
     if (body?.kind !== 'folderKept' || user === undefined) return undefined;

@@ -8,7 +8,7 @@ export {
   isWriter,
   signedBatch,
 } from './batch-rules.ts';
-export { type BundleContent, LINE_BYTES, packedBytesOf } from './bundle-file.ts';
+export { type BundleContent, MANIFEST_ENTRY_BYTES, packedBytesOf } from './bundle-file.ts';
 export type { Bundle } from './bundles.ts';
 export { ChunkRequests } from './chunk-requests.ts';
 export { originOf } from './conflict-origin.ts';
@@ -27,7 +27,7 @@ export {
   FolderIndex,
   isSameContent,
   isSameState,
-  overruling,
+  overridingChange,
   type Version,
 } from './folder-index/folder-index.ts';
 export {

@@ -4,8 +4,8 @@
  * These limits apply to the chunk requests in flight to one device. The byte limit applies twice: once to the first
  * blocks of files, and once to all later blocks.
  */
-export const OPEN_BYTES_MAX = 8 * 2 ** 20;
-export const OPEN_REQUESTS_MAX = 256;
+export const IN_FLIGHT_BYTES_MAX = 8 * 2 ** 20;
+export const IN_FLIGHT_REQUESTS_MAX = 256;
 /** A direct connection for file transfers is opened once this many bytes are requested from one device at a time. */
 export const DIRECT_FROM_BYTES = 2 ** 20;
 /** Requests fail if the device sends nothing for this long. */

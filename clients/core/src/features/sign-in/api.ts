@@ -1,7 +1,7 @@
 // Declares the API with which a person or a device joins an account and a pool, and with which a device signs out.
 
 import { failuresOf } from '../../base/result.ts';
-import type { Acted } from '../../engine/feature.ts';
+import type { AsyncActionResult } from '../../engine/feature.ts';
 import { atOnce, onDevice } from '../../engine/feature.ts';
 import type { DeviceKind } from '../../view/account.ts';
 import type { Id } from '../../view/entries.ts';
@@ -62,7 +62,7 @@ export const signIn = {
      * Creates an account, using the invite or first-admin link that opened the page. Without `name`, one is generated.
      * `isRestorable` also turns on the backup of the person's keys and settings, without a second passkey prompt.
      */
-    createAccount: onDevice<(name?: string, isRestorable?: boolean) => Acted>({
+    createAccount: onDevice<(name?: string, isRestorable?: boolean) => AsyncActionResult>({
       remote: 'here',
       order: 'queued',
     }),
@@ -71,7 +71,7 @@ export const signIn = {
      * link. With `lifeMs` (a day at most), this device cannot add other devices and is signed out after that time.
      * After DEVICE_LIMIT, `removedIds` names the devices to remove first, which needs a second prompt.
      */
-    signIn: onDevice<(lifeMs?: number, removedIds?: readonly Id[]) => Acted>({
+    signIn: onDevice<(lifeMs?: number, removedIds?: readonly Id[]) => AsyncActionResult>({
       remote: 'here',
       order: 'queued',
     }),
@@ -79,7 +79,7 @@ export const signIn = {
      * Joins a pool with this device's account. The invite comes from the URL fragment `fragment`, or else from the link
      * with which the page was opened.
      */
-    acceptInvite: onDevice<(fragment?: string) => Acted<{ readonly poolId: Id }>>({
+    acceptInvite: onDevice<(fragment?: string) => AsyncActionResult<{ readonly poolId: Id }>>({
       order: 'queued',
     }),
     /** Discards the link that opened the page, whether it is an invite, a first-admin link or a new device's link. */
@@ -88,12 +88,15 @@ export const signIn = {
      * On a device without an account, shows a code (`view.linking`) until a device of the person's account adds this
      * device. Resolves when the linking has succeeded, failed, timed out or been cancelled.
      */
-    linkThisDevice: onDevice<() => Acted>({ remote: 'here', order: 'afterOthers' }),
+    linkThisDevice: onDevice<() => AsyncActionResult>({ remote: 'here', order: 'afterOthers' }),
     /**
      * On a device of the account, adds the new device that shows `code` or, without `code`, the device whose QR code
      * opened this page. Resolves when the linking has succeeded, failed, timed out or been cancelled.
      */
-    addDevice: onDevice<(code?: string) => Acted>({ remote: 'here', order: 'afterOthers' }),
+    addDevice: onDevice<(code?: string) => AsyncActionResult>({
+      remote: 'here',
+      order: 'afterOthers',
+    }),
     /** Says whether both screens show the same six digits. `false` cancels on both devices. */
     answerDigits: atOnce<(same: boolean) => void>(),
     cancelLinking: atOnce<() => void>(),
@@ -101,6 +104,6 @@ export const signIn = {
      * Makes the servers and other devices stop accepting this device. The caller must then delete the data stored on
      * this device.
      */
-    signOut: onDevice<() => Acted>({ remote: 'here', order: 'queued' }),
+    signOut: onDevice<() => AsyncActionResult>({ remote: 'here', order: 'queued' }),
   },
 } as const;

@@ -22,7 +22,7 @@ import {
 } from '@rockpool/protocol';
 import type { KeyPair, PasskeyRegistration } from '../../base/ports.ts';
 import type { ActionResult } from '../../base/result.ts';
-import { failed, failedBy, reworded, succeeded } from '../../base/result.ts';
+import { failed, failureFromRefusal, reworded, succeeded } from '../../base/result.ts';
 import { joined, textIn } from '../../base/text/wording.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import { type Account, saveProfile } from '../../identity/account.ts';
@@ -116,7 +116,7 @@ export async function createAccount(
   const wasOpen = !connection.ended;
   const answer = await requestWithRetries(engine, connection, request);
   if (answer === 'closed' || !answer.ok) {
-    const refused = failedBy(answer === 'closed' ? 'offline' : answer);
+    const refused = failureFromRefusal(answer === 'closed' ? 'offline' : answer);
     const mayHaveSucceeded = answer === 'closed' ? wasOpen : RETRYABLE.has(answer.code);
     if (!mayHaveSucceeded) return keepDraft(engine, draft, me.name, refused);
     // The node may have stopped after it created the account, so another node is asked.

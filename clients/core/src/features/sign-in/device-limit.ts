@@ -23,7 +23,7 @@ import { deviceRevocations } from '../../identity/chains/ended-devices.ts';
 import { newestState, type UserChain } from '../../identity/chains/stored-chain.ts';
 import type { Ask } from '../../net/session/node-request.ts';
 import type { Id } from '../../view/entries.ts';
-import { allIdsOf } from '../account/shut-out.ts';
+import { idsToRevoke } from '../account/shut-out.ts';
 import { failed, type RemovableDevice } from './api.ts';
 import { say } from './texts.ts';
 
@@ -104,7 +104,7 @@ export function removalChainEntry(
   state: UserState,
   removedIds: readonly Id[],
 ): Bytes | undefined {
-  const devices = allIdsOf(engine, state, removedIds);
+  const devices = idsToRevoke(engine, state, removedIds);
   const place = {
     v: 1,
     kind: 'user.change',

@@ -18,7 +18,7 @@ import {
 } from '@rockpool/protocol';
 import { logOf } from '../../base/log.ts';
 import type { ActionResult } from '../../base/result.ts';
-import { failedBy, reworded, succeeded } from '../../base/result.ts';
+import { failureFromRefusal, reworded, succeeded } from '../../base/result.ts';
 import { textIn } from '../../base/text/wording.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import { withLimitExplained } from '../../engine/pool-limit.ts';
@@ -26,7 +26,7 @@ import { namesOfInvite } from '../../identity/arrival.ts';
 import { fetchChainEntries } from '../../identity/chains/fetch-chain-entries.ts';
 import { ownAuthor } from '../../identity/submit-chain-entry.ts';
 import type { NodeConnection } from '../../net/session/node-connection.ts';
-import { keptLinksOf } from '../welcome/kept-links.ts';
+import { storedInviteKeysOf } from '../welcome/kept-links.ts';
 import { failed } from './api.ts';
 import { type InvitePreview, previewInvite } from './preview-invite.ts';
 import { say } from './texts.ts';
@@ -83,7 +83,7 @@ export async function joinPool(
       if (preview.value.isMember) return openJoinedPool(engine, invite);
       const envelope = await joinEnvelope(engine, invite, preview.value);
       const { pool } = invite;
-      await keptLinksOf(engine).keep(invite);
+      await storedInviteKeysOf(engine).keep(invite);
       const answer = await connection.request({
         type: 'statement',
         chain: 'pool',
@@ -100,18 +100,20 @@ export async function joinPool(
       // lost.
       const opened = await openJoinedPool(engine, invite, tries === 0 ? 1 : TRIES_MAX);
       if (opened.ok) return opened;
-      keptLinksOf(engine).forget(toHex(invite.pool[1]));
+      storedInviteKeysOf(engine).forget(toHex(invite.pool[1]));
       if (preview === 'offline' || !preview.ok) return withInviter(inviteRefused(last), invite);
       // A full pool and the person's own limit on pools give the same error code. The latter is certain only if the
       // chain has too few entries for the pool to have POOL_MEMBERS_MAX members.
       const mayBeFull = preview.value.links.length > POOL_MEMBERS_MAX;
-      return mayBeFull ? failedBy(last) : withLimitExplained(engine, failedBy(last));
+      return mayBeFull
+        ? failureFromRefusal(last)
+        : withLimitExplained(engine, failureFromRefusal(last));
     }
     const account = engine.account();
     if (account !== undefined) await engine.chains.refreshUser(account.user);
     await engine.session.backOff(tries);
   }
-  return failedBy(last);
+  return failureFromRefusal(last);
 }
 
 /**
@@ -119,7 +121,7 @@ export async function joinPool(
  * mention invites.
  */
 export function inviteRefused(refusal: Refusal | 'offline'): ReturnType<typeof failed> {
-  const failure = failedBy(refusal);
+  const failure = failureFromRefusal(refusal);
   const { code } = failure.error;
   if (code !== 'CHAIN_UNKNOWN' && code !== 'CHAIN_EXPIRED') return failure;
   const ended = failed('INVITE_ENDED').error;
@@ -133,11 +135,11 @@ export function withInviter(
   invite: InviteLink,
 ): ReturnType<typeof failed> {
   const name = namesOfInvite(invite)?.by;
-  if (name === undefined || !ENDED.includes(failure.error.code)) return failure;
+  if (name === undefined || !INVITE_ENDED_CODES.includes(failure.error.code)) return failure;
   return reworded(failure, { remedy: say('askInviter', { name }) });
 }
 
-const ENDED = ['INVITE_ENDED', 'CHAIN_UNKNOWN', 'CHAIN_EXPIRED', 'CHAIN_USED'];
+const INVITE_ENDED_CODES = ['INVITE_ENDED', 'CHAIN_UNKNOWN', 'CHAIN_EXPIRED', 'CHAIN_USED'];
 
 const RETRYABLE: ReadonlySet<string> = new Set([
   'CHAIN_CONFLICT',
@@ -192,5 +194,5 @@ async function openJoinedPool(
     }
     await engine.session.backOff(tries);
   }
-  return typeof last === 'string' ? failed('OFFLINE') : failedBy(last);
+  return typeof last === 'string' ? failed('OFFLINE') : failureFromRefusal(last);
 }

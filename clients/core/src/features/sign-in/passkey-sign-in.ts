@@ -26,7 +26,7 @@ import {
 } from '@rockpool/protocol';
 import type { PasskeyAssertion, PasskeyFailure } from '../../base/ports.ts';
 import type { ActionResult } from '../../base/result.ts';
-import { failed, failedBy, succeeded } from '../../base/result.ts';
+import { failed, failureFromRefusal, succeeded } from '../../base/result.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import { fetchChainEntries } from '../../identity/chains/fetch-chain-entries.ts';
 import { PASSKEY_FAILURES } from '../../identity/passkey-failures.ts';
@@ -57,7 +57,7 @@ interface Attempt extends NewDevice {
 }
 
 /** Keeps the attempt that hit the device limit while the person chooses devices to remove, which saves a prompt. */
-const refusedAttempts = new WeakMap<FeatureContext, Attempt>();
+const attemptsAtDeviceLimit = new WeakMap<FeatureContext, Attempt>();
 
 /** With `lifeMs`, this device is temporary: it cannot add devices or pools, and its sign-in expires by itself. */
 export async function signInWithPasskey(
@@ -68,23 +68,23 @@ export async function signInWithPasskey(
   const hello = (await engine.session.connection('hello'))?.hello;
   if (hello === undefined) return failed('OFFLINE');
   const attempt =
-    (await takeRefusedAttempt(engine, lifeMs, removedIds.length > 0)) ??
+    (await takeAttemptAtDeviceLimit(engine, lifeMs, removedIds.length > 0)) ??
     (await beginAttempt(engine, hello.rpId, lifeMs));
   if (typeof attempt === 'string') return failed(PASSKEY_FAILURES[attempt]);
   const removed = removedIds.length > 0 && (await remove(engine, attempt, hello.rpId, removedIds));
   if (removed && !removed.ok) {
-    refusedAttempts.set(engine, attempt);
+    attemptsAtDeviceLimit.set(engine, attempt);
     return removed;
   }
   const done = await addDevice(engine, attempt);
   if (done === 'offline') return failed('OFFLINE');
   if (!done.ok) {
     await engine.platform.keys.remove(attempt.keys);
-    return failedBy(done);
+    return failureFromRefusal(done);
   }
   const { user, expiry } = done.value;
   if (expiry === undefined) {
-    refusedAttempts.set(engine, attempt);
+    attemptsAtDeviceLimit.set(engine, attempt);
     return (await import('./device-limit.ts')).limitFailure(engine, user);
   }
   const { keys, device, capability, assertion } = attempt;
@@ -99,14 +99,14 @@ export async function signInWithPasskey(
  * Returns the attempt that hit the device limit, if the person is continuing it and its certificate is still valid.
  * Otherwise deletes that attempt's keys.
  */
-async function takeRefusedAttempt(
+async function takeAttemptAtDeviceLimit(
   engine: FeatureContext,
   lifeMs: number | undefined,
   goesOn: boolean,
 ): Promise<Attempt | undefined> {
-  const attempt = refusedAttempts.get(engine);
+  const attempt = attemptsAtDeviceLimit.get(engine);
   if (attempt === undefined) return undefined;
-  refusedAttempts.delete(engine);
+  attemptsAtDeviceLimit.delete(engine);
   const lasts =
     attempt.certificateExpiryMs - engine.session.nowMs() >= CERTIFICATE_REMAINING_MIN_MS;
   if (goesOn && lasts && attempt.lifeMs === (lifeMs ?? DEVICE_LIFE_MAX_MS)) return attempt;
@@ -146,7 +146,7 @@ async function remove(
 ): Promise<ActionResult> {
   const { removalChainEntry, storeChain } = await import('./device-limit.ts');
   const read = await withOwnChain(engine, attempt, (ask, state) => storeChain(engine, ask, state));
-  if (read === 'offline' || !read.ok) return failedBy(read);
+  if (read === 'offline' || !read.ok) return failureFromRefusal(read);
   const chainEntry = removalChainEntry(engine, read.value, removedIds);
   if (chainEntry === undefined) return succeeded();
   const signed = await engine.platform.passkeys.authenticate({
@@ -161,7 +161,7 @@ async function remove(
   const answer = await withOwnChain(engine, attempt, (ask, { ref }) =>
     ask({ type: 'statement', chain: 'user', ref, envelope }),
   );
-  return answer === 'offline' || !answer.ok ? failedBy(answer) : succeeded();
+  return answer === 'offline' || !answer.ok ? failureFromRefusal(answer) : succeeded();
 }
 
 /** Resolves without `expiry` if the account has reached a limit. */

@@ -36,7 +36,7 @@ import { joinAccount } from './join-account.ts';
 import { inviteRefused, joinPool, proveInvite, withInviter } from './join-pool.ts';
 import { signInWithPasskey } from './passkey-sign-in.ts';
 import { say } from './texts.ts';
-import { resumeAccount, whileResuming } from './unfinished-account.ts';
+import { pendingAccountResume, resumeAccount } from './unfinished-account.ts';
 
 export function start(engine: FeatureContext): DevicePluginOf<typeof signIn> {
   const { pairing, arrival } = engine;
@@ -63,7 +63,7 @@ export function start(engine: FeatureContext): DevicePluginOf<typeof signIn> {
           return joinAccount(engine, attempt);
         }),
       addDevice: (code) =>
-        pairing.run((attempt) => addNewDevice(engine, attempt, code)).then(namingDeviceLimit),
+        pairing.run((attempt) => addNewDevice(engine, attempt, code)).then(withDeviceLimitTexts),
       answerDigits: (same) => pairing.answerDigits(same),
       cancelLinking: () => void pairing.cancel(),
       signOut: () => signOut(engine),
@@ -72,7 +72,7 @@ export function start(engine: FeatureContext): DevicePluginOf<typeof signIn> {
 }
 
 /** Gives a CHAIN_QUOTA failure the texts of DEVICE_LIMIT. Its code stays, because programs may test for it. */
-function namingDeviceLimit(added: ActionResult): ActionResult {
+function withDeviceLimitTexts(added: ActionResult): ActionResult {
   if (added.ok || added.error.code !== 'CHAIN_QUOTA') return added;
   const { error } = failed('DEVICE_LIMIT');
   return reworded(added, { message: textIn(error, 'message'), remedy: textIn(error, 'remedy') });
@@ -118,7 +118,7 @@ function isOfOtherCluster({ session }: FeatureContext, { realm }: InviteLink): b
 }
 
 /** Returns a failure if the page was opened with an invite that cannot be used, and undefined otherwise. */
-export async function refuseInvite(
+export async function unusableInviteFailure(
   engine: FeatureContext,
   given?: NodeConnection,
 ): Promise<ReturnType<typeof failed> | undefined> {
@@ -184,7 +184,7 @@ async function registerWithConnection(
   }
   if (arrival.kind !== 'invite') return create(connection, { by: 'nobody' });
   // The invite is checked before the person is asked for a passkey.
-  const refusal = await refuseInvite(engine, connection);
+  const refusal = await unusableInviteFailure(engine, connection);
   if (refusal !== undefined) return refusal;
   const created = await create(connection, { by: 'invite', invite: arrival.invite });
   return created.ok ? withoutValue(await acceptInvite(engine)) : created;
@@ -194,7 +194,7 @@ async function registerWithConnection(
 async function pairedMeanwhile(engine: FeatureContext): Promise<boolean> {
   const before = engine.account();
   await engine.pairing.cancel();
-  await whileResuming(engine);
+  await pendingAccountResume(engine);
   return engine.account() !== before;
 }
 

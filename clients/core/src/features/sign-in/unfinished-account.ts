@@ -12,7 +12,7 @@ import {
   oneOf,
   type SchemaType,
 } from '@rockpool/protocol';
-import { type ActionResult, failedBy, succeeded } from '../../base/result.ts';
+import { type ActionResult, failureFromRefusal, succeeded } from '../../base/result.ts';
 import { rowKeys } from '../../base/store/row-keys.ts';
 import type { FeatureContext } from '../../engine/context.ts';
 import { accountSchema, profileSchema, saveProfile } from '../../identity/account.ts';
@@ -62,7 +62,7 @@ export async function finishAccount(
 ): Promise<ActionResult> {
   const { v: _, ...account } = unfinished.account;
   const { hello } = connection;
-  if (hello === undefined) return failedBy('offline');
+  if (hello === undefined) return failureFromRefusal('offline');
   const { keys, sockets } = engine.platform;
   const device = { ...account, sign: (message: Bytes) => keys.sign(account.keys, message) };
   const options = {
@@ -71,16 +71,18 @@ export async function finishAccount(
     restoreChainEntries: undefined,
   };
   const known = await authenticateDevice(connection, hello, device, options);
-  if (known === 'closed' || !known.ok) return failedBy(known === 'closed' ? 'offline' : known);
+  if (known === 'closed' || !known.ok)
+    return failureFromRefusal(known === 'closed' ? 'offline' : known);
   const { chains, session } = engine;
   await chains.refreshUser(account.user, askOver(connection));
   const stored = chains.user(account.user)?.entries.length ?? 0;
-  if (stored === 0) return failedBy('offline');
+  if (stored === 0) return failureFromRefusal('offline');
   if (stored === 1) {
     const envelope = unfinished.change;
     const request = { type: 'statement', chain: 'user', ref: account.user, envelope } as const;
     const sent = await requestWithRetries(engine, connection, request);
-    if (sent === 'closed' || !sent.ok) return failedBy(sent === 'closed' ? 'offline' : sent);
+    if (sent === 'closed' || !sent.ok)
+      return failureFromRefusal(sent === 'closed' ? 'offline' : sent);
     const time = ('time' in sent.value && sent.value.time) || session.nowMs();
     await chains.addAcceptedChainEntry('user', account.user, { envelope, time });
   }
@@ -114,7 +116,7 @@ export function resumeAccount(engine: FeatureContext): Promise<ActionResult> {
 }
 
 /** A device has only one account, so every other way of signing in waits for a running `resumeAccount`. */
-export function whileResuming(engine: FeatureContext): Promise<unknown> | undefined {
+export function pendingAccountResume(engine: FeatureContext): Promise<unknown> | undefined {
   return resuming.get(engine);
 }
 
@@ -127,7 +129,7 @@ async function resume(engine: FeatureContext): Promise<ActionResult> {
   if (stored) return storeUnfinished(engine, undefined).then(() => succeeded());
   await Promise.all([engine.auth.prepareSignIn(), untilOnline(engine)]);
   const connection = await openNodeConnection(engine.platform);
-  if (connection === undefined) return failedBy('offline');
+  if (connection === undefined) return failureFromRefusal('offline');
   const done = await finishAccount(engine, connection, unfinished).finally(() =>
     connection.close(),
   );

@@ -1,6 +1,6 @@
 // Declares the API of the typing indicator. docs/using/conversation.md describes how people see it.
 
-import type { Acted } from '../../engine/feature.ts';
+import type { AsyncActionResult } from '../../engine/feature.ts';
 import { atOnce, onDevice } from '../../engine/feature.ts';
 import type { Id } from '../../view/entries.ts';
 
@@ -30,6 +30,6 @@ export const typing = {
      * Turns the typing indicator on or off, both sending and showing it, for all pools and devices of this person. The
      * indicator is on by default.
      */
-    shareTyping: onDevice<(isShared: boolean) => Acted>(),
+    shareTyping: onDevice<(isShared: boolean) => AsyncActionResult>(),
   },
 } as const;

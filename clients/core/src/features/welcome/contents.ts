@@ -11,7 +11,7 @@ import {
   withLinkingHeaders,
 } from '../../pool/standing-records.ts';
 import { positionOf, type StoredRecord } from '../../records/logs/device-log.ts';
-import { recordPlace } from '../../records/logs/entry-id.ts';
+import { positionOfEntry } from '../../records/logs/entry-id.ts';
 import { messageOf, monthOf } from '../../records/logs/expiring-relations.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import { compareKeys, keyOf } from '../../records/timeline.ts';
@@ -39,7 +39,7 @@ export class Contents {
    * The messages (record ids in hex) that have got a new relation, such as an edit, since they were cached in
    * `#messages`. Undefined means that all messages must be read again.
    */
-  #noted: Set<string> | undefined;
+  #outdatedMessages: Set<string> | undefined;
 
   constructor(openPool: OpenPool) {
     this.#openPool = openPool;
@@ -47,14 +47,15 @@ export class Contents {
 
   outdate(): void {
     this.#isStandingOutdated = true;
-    this.#noted = undefined;
+    this.#outdatedMessages = undefined;
   }
 
   /** Returns whether a welcome may need the new record. */
   onRecord(record: StoredRecord): boolean {
     const message = messageOf(record);
-    if (message !== undefined) this.#noted?.add(toHex(message));
-    if ((this.#noted?.size ?? 0) > RECENT_MESSAGES_MAX) this.#noted = undefined;
+    if (message !== undefined) this.#outdatedMessages?.add(toHex(message));
+    if ((this.#outdatedMessages?.size ?? 0) > RECENT_MESSAGES_MAX)
+      this.#outdatedMessages = undefined;
     this.#isStandingOutdated ||= isStanding(record);
     return !!message || isStanding(record) || ['text', 'file'].includes(record.header.kind);
   }
@@ -76,12 +77,12 @@ export class Contents {
   async recent(): Promise<readonly Content[]> {
     const { entries } = this.#openPool;
     entries.aggregations.refresh();
-    const newest = newestForAll(entries.newest());
-    const older = newestForAll(
+    const newest = newestNonWhispers(entries.newest());
+    const older = newestNonWhispers(
       entries.aggregations.kept().filter(({ id }) => !newest.some((it) => it.id === id)),
     );
-    const [before, noted] = [this.#messages, this.#noted];
-    [this.#messages, this.#noted] = [new Map(), new Set()];
+    const [before, noted] = [this.#messages, this.#outdatedMessages];
+    [this.#messages, this.#outdatedMessages] = [new Map(), new Set()];
     const read = [...older, ...newest].map(async (entry) => {
       const records = before.get(entry.id) ?? [];
       const message = records.at(-1);
@@ -117,7 +118,7 @@ export class Contents {
 
   async #read(entry: Message): Promise<readonly StoredRecord[]> {
     const { logs, keeping } = this.#openPool;
-    const message = await recordToPassOn(this.#openPool, recordPlace(entry.id));
+    const message = await recordToPassOn(this.#openPool, positionOfEntry(entry.id));
     if (message?.wire.body === undefined || keeping.isPrivate(message.header)) return [];
     const counts = (relation: StoredRecord) =>
       toHex(messageOf(relation) ?? relation.id) === toHex(message.id) &&
@@ -130,7 +131,7 @@ export class Contents {
   }
 }
 
-function newestForAll(entries: readonly Entry[]): readonly Message[] {
+function newestNonWhispers(entries: readonly Entry[]): readonly Message[] {
   const newest: Message[] = [];
   for (let at = entries.length - 1; at >= 0 && newest.length < RECENT_MESSAGES_MAX; at--) {
     const entry = entries[at];
@@ -150,14 +151,14 @@ function answeredDate(record: StoredRecord): string | undefined {
  */
 function isComing({ event }: Message, date: string): boolean {
   if (event === undefined) return false;
-  return (event.changes[date]?.start ?? date) >= comingFrom(event).slice(0, date.length);
+  return (event.changes[date]?.start ?? date) >= firstUpcomingDate(event).slice(0, date.length);
 }
 
 /**
  * Returns the date from which an event's occurrences count as upcoming. An occurrence is identified by its original
  * `date`, which can be days before its `start` once the event has been edited.
  */
-function comingFrom({ next: { date, start } }: NonNullable<Message['event']>): string {
+function firstUpcomingDate({ next: { date, start } }: NonNullable<Message['event']>): string {
   return date < start ? date : start;
 }
 
@@ -165,7 +166,7 @@ function comingFrom({ next: { date, start } }: NonNullable<Message['event']>): s
 function comingMonths(entry: Message): ReadonlySet<string> {
   const { event } = entry;
   if (event?.plan.repeat === undefined) return new Set();
-  const [year = 0, month = 1] = comingFrom(event).split('-').map(Number);
+  const [year = 0, month = 1] = firstUpcomingDate(event).split('-').map(Number);
   const ahead = Array.from({ length: ANSWER_MONTHS }, (_, at) => month - 1 + at).map(
     (it) => `${year + Math.floor(it / 12)}-${`${(it % 12) + 1}`.padStart(2, '0')}`,
   );

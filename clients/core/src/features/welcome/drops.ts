@@ -17,9 +17,9 @@ export class WelcomeDrops {
   readonly #components: Components;
   readonly #contents: Contents;
   /** Remembers the listed records that were found to need no deletion marker. The key is `invite/log/seq`. */
-  #kept = new Set<string>();
+  #knownNotDeleted = new Set<string>();
   /** Identifies what the last `carryOut` asked the mailbox to drop, so that the same request is not repeated. */
-  #dropped = '';
+  #lastDropKey = '';
 
   constructor(components: Components, contents: Contents) {
     this.#contents = contents;
@@ -27,7 +27,7 @@ export class WelcomeDrops {
   }
 
   outdate(): void {
-    this.#kept = new Set();
+    this.#knownNotDeleted = new Set();
   }
 
   async carryOut(): Promise<void> {
@@ -50,8 +50,8 @@ export class WelcomeDrops {
       const named = due
         .map(({ stream, range }) => `${stream.id} ${stream.version} ${range}`)
         .join();
-      if (due.length > 0 && named !== this.#dropped) await namespace.drop(due);
-      this.#dropped = named;
+      if (due.length > 0 && named !== this.#lastDropKey) await namespace.drop(due);
+      this.#lastDropKey = named;
     }
   }
 
@@ -76,7 +76,7 @@ export class WelcomeDrops {
 
   /** If the welcome is full, returns the old items that can be dropped to make space for new messages. */
   async #oldIfFull(invite: Invite, listing: Listing): Promise<readonly Slice[]> {
-    if (listing.messageItems < MESSAGE_ITEMS_MAX || !this.#isFilled(invite)) return [];
+    if (listing.messageItems < MESSAGE_ITEMS_MAX || !this.#getsNewRecords(invite)) return [];
     const recent = await this.#contents.recent();
     const oldest = recent.findLast(({ record, message }) => record === message)?.message;
     const wanted = new Set(
@@ -100,7 +100,7 @@ export class WelcomeDrops {
     return old;
   }
 
-  #isFilled(invite: Invite): boolean {
+  #getsNewRecords(invite: Invite): boolean {
     return invitesToFill(this.#components).some(({ seq }) => seq === invite.seq);
   }
 
@@ -112,7 +112,7 @@ export class WelcomeDrops {
 
   async #deletionMarkersFor(invite: Invite, listing: Listing): Promise<readonly MailboxItem[]> {
     const { logs, deps } = this.#components.openPool;
-    const kept = this.#kept;
+    const kept = this.#knownNotDeleted;
     const byTag = this.#logKeysByTag(invite);
     const unchecked = new Map<string, Position>();
     for (const it of listing.of('messages')) {
@@ -130,7 +130,7 @@ export class WelcomeDrops {
     if (unchecked.size === 0) return [];
     const records = await logs.reader.readAt([...unchecked.values()]);
     const lifeMs = Math.max(1, Math.floor(invite.expiry - deps.session.nowMs()));
-    const isFilled = this.#isFilled(invite);
+    const isFilled = this.#getsNewRecords(invite);
     const marks: MailboxItem[] = [];
     for (const record of records) {
       const { logKey, header } = record;

@@ -16,7 +16,7 @@ import type { Components } from '../../mailbox/mail/components.ts';
 import type { Item } from '../../mailbox/namespace.ts';
 import { itemSchema, type Layer, SECRET_BYTES, secretInfo, welcomesIn } from './forms.ts';
 import { givesHistory, type Invite, inviteAt, inviteWithKey } from './invites.ts';
-import type { KeptLink } from './kept-links.ts';
+import type { StoredInviteKey } from './kept-links.ts';
 import { SECRETS_TRIED_MAX, WELCOME_READ_BYTES_MAX } from './limits.ts';
 import {
   forgetSecrets,
@@ -32,7 +32,10 @@ interface Opened {
 }
 
 /** Resolves with false if some records cannot be verified until this device has fetched newer chain entries. */
-export async function fetchWelcome(components: Components, link: KeptLink): Promise<boolean> {
+export async function fetchWelcome(
+  components: Components,
+  link: StoredInviteKey,
+): Promise<boolean> {
   const { openPool, namespace } = components;
   // If this person has rejoined, the open pool may still have a listing from the earlier membership.
   if (findFormerMember(openPool.members.state, openPool.self.user)) await namespace.list();
@@ -81,7 +84,7 @@ export async function fetchSharedWelcome(
 async function read(
   { openPool, namespace }: Components,
   invite: Invite,
-  open: Opener,
+  open: ItemDecryptor,
 ): Promise<boolean> {
   const listing = welcomesIn(namespace).get(invite.seq);
   if (listing === undefined) return true;
@@ -114,13 +117,13 @@ async function read(
 }
 
 /** Resolves with undefined for an item that was not encrypted to the invite link for the position at which it is stored. */
-type Opener = (item: Item) => Promise<WireRecord | undefined>;
+type ItemDecryptor = (item: Item) => Promise<WireRecord | undefined>;
 
 export function openerOf(
   platform: Pick<Platform, 'crypto' | 'random'>,
   invite: Pick<Invite, 'hash'>,
   openSecret: (encrypted: Bytes) => Promise<Bytes | undefined>,
-): Opener {
+): ItemDecryptor {
   const ciphers = new Map<string, Promise<Cipher | undefined>>();
   return async (item) => {
     const [encryptedSecret, encrypted] = decoded(item.data, itemSchema) ?? [];

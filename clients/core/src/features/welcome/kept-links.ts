@@ -18,19 +18,19 @@ import type { FeatureContext } from '../../engine/context.ts';
 
 const ROW_BYTES_MAX = 256;
 const rowSchema = map({ v: oneOf(1), priv: bytes(32), pub: bytes(65), ms: uint() });
-export type KeptLink = SchemaType<typeof rowSchema>;
+export type StoredInviteKey = SchemaType<typeof rowSchema>;
 
-const kept = new WeakMap<FeatureContext, KeptLinks>();
+const kept = new WeakMap<FeatureContext, StoredInviteKeys>();
 
-export function keptLinksOf(engine: FeatureContext): KeptLinks {
-  const links = kept.get(engine) ?? new KeptLinks(engine);
+export function storedInviteKeysOf(engine: FeatureContext): StoredInviteKeys {
+  const links = kept.get(engine) ?? new StoredInviteKeys(engine);
   kept.set(engine, links);
   return links;
 }
 
-export class KeptLinks {
+export class StoredInviteKeys {
   readonly #engine: FeatureContext;
-  readonly #byPool = new Map<string, KeptLink | undefined>();
+  readonly #byPool = new Map<string, StoredInviteKey | undefined>();
 
   constructor(engine: FeatureContext) {
     this.#engine = engine;
@@ -46,7 +46,7 @@ export class KeptLinks {
     }
   }
 
-  of(poolId: string): KeptLink | undefined {
+  of(poolId: string): StoredInviteKey | undefined {
     return this.#byPool.get(poolId);
   }
 

@@ -20,13 +20,13 @@ import { WelcomeDrops } from './drops.ts';
 import { fetchSharedWelcome, fetchWelcome } from './fetch.ts';
 import { welcomesIn } from './forms.ts';
 import { staleInviteIds } from './invites.ts';
-import { type KeptLinks, keptLinksOf } from './kept-links.ts';
+import { type StoredInviteKeys, storedInviteKeysOf } from './kept-links.ts';
 import { AUTHOR_WAIT_MS, FETCHES_MAX } from './limits.ts';
 import { forgetSecrets, sharedSecrets } from './shared-secrets.ts';
 import { uploadSome } from './upload.ts';
 
 export function start(engine: FeatureContext): DevicePluginOf<typeof welcome, OpenPool> {
-  const links = keptLinksOf(engine);
+  const links = storedInviteKeysOf(engine);
   return { load: () => links.load(), pool: (openPool) => new WelcomeInPool(openPool, links) };
 }
 
@@ -36,7 +36,7 @@ class WelcomeInPool implements PoolPlugin, NamespaceUser, ScheduledPool {
   ];
   readonly urgent: readonly Task[];
   readonly #openPool: OpenPool;
-  readonly #links: KeptLinks;
+  readonly #links: StoredInviteKeys;
   readonly #namespace: MailboxInPool;
   readonly #contents: Contents;
   readonly #drops: WelcomeDrops;
@@ -48,7 +48,7 @@ class WelcomeInPool implements PoolPlugin, NamespaceUser, ScheduledPool {
   readonly #counts = { due: 0, done: 0 };
   #partialFetches = 0;
 
-  constructor(openPool: OpenPool, links: KeptLinks) {
+  constructor(openPool: OpenPool, links: StoredInviteKeys) {
     this.#openPool = openPool;
     this.#links = links;
     this.#namespace = namespacesOf(openPool).mail;
@@ -73,7 +73,7 @@ class WelcomeInPool implements PoolPlugin, NamespaceUser, ScheduledPool {
   }
 
   /** Caches the invites whose welcomes get no more updates. Checking every member's chain is too slow for each view. */
-  #findStale(): void {
+  #updateStaleInviteIds(): void {
     const before = this.#staleIds;
     this.#staleIds = reuseIfEqual(
       before,
@@ -130,7 +130,7 @@ class WelcomeInPool implements PoolPlugin, NamespaceUser, ScheduledPool {
 
   onServiceChanged(): void {
     if (!this.#namespace.components.service.mayExist) this.#links.forget(this.#openPool.id);
-    this.#findStale();
+    this.#updateStaleInviteIds();
     this.#writeAfter(0);
   }
 
@@ -181,7 +181,7 @@ class WelcomeInPool implements PoolPlugin, NamespaceUser, ScheduledPool {
       // pool's next event starts the upload again.
       if (!(cause instanceof NotNow && cause.reason === 'full')) throw cause;
     }
-    this.#findStale();
+    this.#updateStaleInviteIds();
     this.#counts.done = due;
   }
 }

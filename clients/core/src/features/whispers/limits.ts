@@ -10,4 +10,4 @@ export const WRAP_DELAY_MAX_MS = 3_600_000;
  * The author of a whisper may not have known of a device that was added less than this long before. Such a device may
  * be unable to decrypt the whisper, so the whisper's key is wrapped for it separately.
  */
-export const UNHEARD_DEVICE_MS = 24 * 3_600_000;
+export const NEW_DEVICE_MARGIN_MS = 24 * 3_600_000;

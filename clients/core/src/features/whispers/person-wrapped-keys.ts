@@ -7,7 +7,7 @@ import { accountHistory } from '../../identity/chains/account-history.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import { deviceOf, type Position, type StoredRecord } from '../../records/logs/device-log.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
-import { UNHEARD_DEVICE_MS } from './limits.ts';
+import { NEW_DEVICE_MARGIN_MS } from './limits.ts';
 import type { WhisperKeys } from './whisper-keys.ts';
 import type { OpenedWhisper } from './whisper-readers.ts';
 
@@ -81,7 +81,7 @@ export class PersonWrappedKeys {
     // Trying it would cost a key exchange for each of the person's keys.
     const chain = authors.chainOf(userId);
     const cameMs = chain?.entries[accountHistory(chain).arrivedSeq.get(deviceId) ?? 0]?.time ?? 0;
-    if (author === userId || record.header.ms > cameMs + UNHEARD_DEVICE_MS) return [];
+    if (author === userId || record.header.ms > cameMs + NEW_DEVICE_MARGIN_MS) return [];
     for (const pair of personKeys.pairs.values()) {
       const key = await deps.platform.crypto.open?.(pair, body.slot, this.#infoOf(body.tag));
       if (key !== undefined) return this.#keys.addUnwrapped(author, [[body.tag, key]]);

@@ -35,7 +35,7 @@ import { SHORT_ID_DIGITS } from '../../pool/pool-values.ts';
 import { type Position, positionOf, type StoredRecord } from '../../records/logs/device-log.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import { encryptWhisper, openWhisper, slotOf, unwrapKeys } from './encrypt-whisper.ts';
-import { UNHEARD_DEVICE_MS } from './limits.ts';
+import { NEW_DEVICE_MARGIN_MS } from './limits.ts';
 import { type KeyRecord, type OpenedWhisper, WhisperReaders } from './whisper-readers.ts';
 
 type WhisperBody = SecondBodies['whisper'];
@@ -87,7 +87,7 @@ export class WhisperKeys {
     content: Omit<WhisperContent, 'v' | 'to'>,
   ): Promise<WhisperBody | undefined> {
     const seq = this.#newestSeqOf(to);
-    const encrypted = await this.#keyRecord(to, { v: 1, to: to[1], ...content });
+    const encrypted = await this.#encryptFor(to, { v: 1, to: to[1], ...content });
     if (encrypted === undefined) return undefined;
     const row = encodeCbor({ v: 1, seq });
     await this.#openPool.deps.writer.put(rowKeys.encryptedFor(whisperTag(encrypted.slots)), row);
@@ -97,7 +97,7 @@ export class WhisperKeys {
   /** Encrypts the keys of the given whispers to the current devices of both people. */
   wrapKeys(to: Ref, whispers: readonly OpenedWhisper[]): Promise<WhisperBody | undefined> {
     const keys = whispers.map(({ tag, key }) => [tag, key] as const);
-    return this.#keyRecord(to, { v: 1, to: to[1], seq: this.#newestSeqOf(to), keys });
+    return this.#encryptFor(to, { v: 1, to: to[1], seq: this.#newestSeqOf(to), keys });
   }
 
   #newestSeqOf(user: Ref): number {
@@ -105,7 +105,7 @@ export class WhisperKeys {
     return chain === undefined ? 0 : newestState(chain).seq;
   }
 
-  async #keyRecord(
+  async #encryptFor(
     to: Ref,
     content: WhisperContent | WrappedKeyContent,
   ): Promise<WhisperBody | undefined> {
@@ -137,10 +137,13 @@ export class WhisperKeys {
         ({ id }) => this.#openPool.device(toHex(id)) !== undefined || awaited.includes(toHex(id)),
       )
       .sort((a, b) => isFull(a) - isFull(b) || a.expiry - b.expiry)
-      .map(({ id, keys }) => [whisperSlotIndex(side, this.#placeOf(user, id) ?? 0), keys.ecdh]);
+      .map(({ id, keys }) => [
+        whisperSlotIndex(side, this.#slotPositionOf(user, id) ?? 0),
+        keys.ecdh,
+      ]);
   }
 
-  #placeOf(user: Ref, device: Bytes): number | undefined {
+  #slotPositionOf(user: Ref, device: Bytes): number | undefined {
     const chain = this.#openPool.authors.chainOf(toHex(user[1]));
     return chain && accountHistory(chain).slotPlace.get(toHex(device));
   }
@@ -169,13 +172,13 @@ export class WhisperKeys {
     }
     // The key is also kept for content from a newer version, so that the whisper can be read after an update.
     if (content !== 'newer' && !isOwn && !equalBytes(content.to, self.user[1])) return undefined;
-    if (!found.isStored) this.#keep(record, key);
+    if (!found.isStored) this.#storeAndShareKey(record, key);
     if (!found.isStored && !found.isInSlot) this.#openedLate.add(toHex(record.id));
     if (content === 'newer') return content;
     const other = isOwn ? toHex(content.to) : author;
     const encryptedFor = await this.#encryptedFor(record, tag, other);
     const isEstimated = isOwn && found.isStored && encryptedFor.sureSeq !== undefined;
-    const isOf030 = isEstimated && (await this.#isOf030(tag));
+    const isOf030 = isEstimated && (await this.#wasDecryptedBy030(tag));
     this.readers.add({
       position: positionOf(record),
       ...encryptedFor,
@@ -202,7 +205,7 @@ export class WhisperKeys {
     );
     const wrappedKey = (await Promise.all(tried)).find((it) => it !== undefined);
     if (wrappedKey === undefined) return [];
-    if (!isStored) this.#keep(record, key);
+    if (!isStored) this.#storeAndShareKey(record, key);
     const tags = wrappedKey.keys.map(([tag]) => tag);
     if (isOwn && toHex(wrappedKey.to) === author)
       this.readers.addOwnWrappedKey(tags, wrappedKey.seq);
@@ -246,7 +249,7 @@ export class WhisperKeys {
    * Stores a whisper's key, and shares it with the person's other devices. The write is not awaited, because if it
    * fails, the next start decrypts the key again.
    */
-  #keep({ id }: StoredRecord, key: Bytes): void {
+  #storeAndShareKey({ id }: StoredRecord, key: Bytes): void {
     const { deps, values } = this.#openPool;
     deps.writer.putUnawaited(rowKeys.whisperKey(id), key);
     if (this.#sharedKey(toHex(id)) !== undefined) return;
@@ -285,7 +288,7 @@ export class WhisperKeys {
       authors.userOf(writer) === userId &&
       (writer === deviceId || programs.view(writer).version === undefined);
     const seqAt = (ms: number) => chainEntries.findLastIndex(({ time }) => time <= ms);
-    const sureSeq = mayBeOldest ? 0 : Math.max(0, seqAt(header.ms - UNHEARD_DEVICE_MS));
+    const sureSeq = mayBeOldest ? 0 : Math.max(0, seqAt(header.ms - NEW_DEVICE_MARGIN_MS));
     return { seq: seqAt(header.ms), sureSeq, timeMs: header.ms };
   }
 
@@ -293,7 +296,7 @@ export class WhisperKeys {
    * Returns whether release 0.3.0 decrypted this whisper on this device. Only the first start after the update can
    * tell, so that start stores the answer.
    */
-  async #isOf030(tag: Bytes): Promise<boolean> {
+  async #wasDecryptedBy030(tag: Bytes): Promise<boolean> {
     const { logs, deps } = this.#openPool;
     const key = `${rowKeys.encryptedFor(tag)}/0.3.0`;
     if (logs.wasOf030) deps.writer.putUnawaited(key, encodeCbor({ v: 1 }));
@@ -317,7 +320,7 @@ export class WhisperKeys {
     const [platform, { self }] = [this.#platform, this.#openPool];
     const retired = await loadRetiredKeys(platform.store);
     for (const { device, keys } of retired === undefined ? [self] : [self, retired]) {
-      const place = this.#placeOf(self.user, device);
+      const place = this.#slotPositionOf(self.user, device);
       if (place === undefined) continue;
       const slot = slotOf(body, whisperSlotIndex(isOwn ? 'author' : 'recipient', place));
       for (const context of contexts) {

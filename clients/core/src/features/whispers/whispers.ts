@@ -13,7 +13,7 @@ import type { PrivateMessages } from '../../pool/entries/private-messages.ts';
 import type { OpenPool } from '../../pool/open-pool.ts';
 import type { PoolPlugin } from '../../pool/pool-plugin.ts';
 import type { Position, StoredRecord } from '../../records/logs/device-log.ts';
-import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
+import { entryId, positionOfEntry } from '../../records/logs/entry-id.ts';
 import type { RecordReader } from '../../records/readers.ts';
 import type { Id } from '../../view/entries.ts';
 import type { whispers } from './api.ts';
@@ -116,14 +116,14 @@ class Whispers implements PoolPlugin, PrivateMessages, RecordReader {
 
   cut(logKey: string, length: number): void {
     for (const id of this.#opening.keys()) {
-      const [key, seq] = recordPlace(id);
+      const [key, seq] = positionOfEntry(id);
       if (key === logKey && seq >= length) this.#opening.delete(id);
     }
   }
 
   onRemoved(id: Id): void {
     this.#opening.delete(id);
-    this.#keys.readers.remove(recordPlace(id));
+    this.#keys.readers.remove(positionOfEntry(id));
   }
 
   async #show(id: string, record: StoredRecord, isNew: boolean): Promise<void> {

@@ -37,7 +37,7 @@ export interface AccountHistory {
 /** A sign-in with the paper key adds its passkey and its device within this time of each other. */
 const PAPER_KEY_SIGN_IN_MAX_MS = 10 * 60_000;
 
-const read = new WeakMap<
+const historyCache = new WeakMap<
   UserChain,
   { readonly length: number; readonly history: AccountHistory }
 >();
@@ -45,10 +45,10 @@ const read = new WeakMap<
 /** Returns the same object until the chain grows. */
 export function accountHistory(chain: UserChain): AccountHistory {
   const { length } = chain.entries;
-  const before = read.get(chain);
+  const before = historyCache.get(chain);
   if (before?.length === length) return before.history;
   const history = readHistory(chain);
-  read.set(chain, { length, history });
+  historyCache.set(chain, { length, history });
   return history;
 }
 

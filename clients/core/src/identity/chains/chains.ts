@@ -31,7 +31,7 @@ import {
   type FirstPages,
   fetchChainEntries,
   fetchFirstPages,
-  readEach,
+  readChainsConcurrently,
 } from './fetch-chain-entries.ts';
 import { ownPoolChain } from './own-pool-chain.ts';
 import {
@@ -63,7 +63,7 @@ export class Chains {
   readonly #deps: ChainsDeps;
   readonly #users = new StoredChains<UserState>(
     (state, { envelope, time }) => validateUserChainEntry(state, envelope, time),
-    (id) => this.#newer.add(`user/${id}`),
+    (id) => this.#needingUpdate.add(`user/${id}`),
   );
   readonly #pools = new StoredChains<PoolState>(
     (state, { envelope, time }) => {
@@ -74,7 +74,7 @@ export class Chains {
         return refuse('CHAIN_STALE', "the author's chain is not stored here");
       return validatePoolChainEntry(state, envelope, time, author);
     },
-    (id) => this.#newer.add(`pool/${id}`),
+    (id) => this.#needingUpdate.add(`pool/${id}`),
   );
   readonly #forked = new Set<string>();
   /** The set has the ids (hex) of users whose accounts are deleted. */
@@ -85,7 +85,7 @@ export class Chains {
    */
   readonly #serverHeads = new Map<string, Head | 'unknown'>();
   /** The set has the chains with an entry that this version does not understand. */
-  readonly #newer = new Set<string>();
+  readonly #needingUpdate = new Set<string>();
   readonly #queues = new KeyedQueues();
 
   constructor(deps: ChainsDeps) {
@@ -132,7 +132,7 @@ export class Chains {
   isNewer(name: ChainName, ref: Ref): boolean {
     // The call decodes the stored chain, which is the only way to find an unknown entry in it.
     this[name](ref);
-    return this.#newer.has(`${name}/${toHex(ref[1])}`);
+    return this.#needingUpdate.has(`${name}/${toHex(ref[1])}`);
   }
 
   isForked(name: ChainName, ref: Ref): boolean {
@@ -200,7 +200,7 @@ export class Chains {
     const pages = lacking.size > 1 && (await this.firstPages([...lacking.values()]));
     if (!(pages instanceof Map) || pages.size === 0) return;
     let hasFailed = false;
-    await readEach(lacking.values(), async (user) => {
+    await readChainsConcurrently(lacking.values(), async (user) => {
       if (hasFailed) return;
       const refreshed = await this.refreshUser(user, undefined, pages.get(toHex(user[1])));
       hasFailed ||= refreshed !== 'ok';
@@ -349,8 +349,8 @@ export class Chains {
     await Promise.all(writes);
     const id = `${name}/${toHex(chain.ref[1])}`;
     const isNewer = isOfNewerVersion(extension);
-    const wasNewer = isNewer ? this.#newer.has(id) : this.#newer.delete(id);
-    if (isNewer) this.#newer.add(id);
+    const wasNewer = isNewer ? this.#needingUpdate.has(id) : this.#needingUpdate.delete(id);
+    if (isNewer) this.#needingUpdate.add(id);
     if (writes.length > 0 || isNewer !== wasNewer) this.#deps.onChanged(name, chain.ref);
     if (!extension.ok) return extension;
     if (extension.value !== 'fits') {

@@ -31,15 +31,15 @@ export interface DeviceRevocations {
   readonly newestSeq: number;
 }
 
-const read = new WeakMap<UserChain, DeviceRevocations & { readonly length: number }>();
+const revocationsCache = new WeakMap<UserChain, DeviceRevocations & { readonly length: number }>();
 
 /** Returns the same object until the chain grows. */
 export function deviceRevocations(chain: UserChain): DeviceRevocations {
   const { length } = chain.entries;
-  const before = read.get(chain);
+  const before = revocationsCache.get(chain);
   if (before?.length === length) return before;
   const revocations = { ...readRevocations(chain), length };
-  read.set(chain, revocations);
+  revocationsCache.set(chain, revocations);
   return revocations;
 }
 

@@ -94,7 +94,10 @@ export async function fetchFirstPages(
 }
 
 /** Reads several chains at once, but stays below a node's limit on pending requests (GW-4). */
-export async function readEach(refs: Iterable<Ref>, read: (ref: Ref) => unknown): Promise<void> {
+export async function readChainsConcurrently(
+  refs: Iterable<Ref>,
+  read: (ref: Ref) => unknown,
+): Promise<void> {
   const remaining = [...refs].values();
   const work = async () => {
     for (const ref of remaining) await read(ref);

@@ -15,7 +15,10 @@ export const PLACEHOLDER_ID = utf8('rockpool/placeholder');
 /** An account that has just been created with a paper key has this many chain entries. */
 const FIRST_CHAIN_ENTRIES = 2;
 
-const read = new WeakMap<UserChain, { readonly length: number; readonly isFound: boolean }>();
+const placeholderCache = new WeakMap<
+  UserChain,
+  { readonly length: number; readonly isFound: boolean }
+>();
 
 /**
  * Returns whether the account still has the placeholder with which it was created. Comparing ids is not enough, because
@@ -24,10 +27,10 @@ const read = new WeakMap<UserChain, { readonly length: number; readonly isFound:
  */
 function hasPlaceholder(chain: UserChain): boolean {
   const { length } = chain.entries;
-  const before = read.get(chain);
+  const before = placeholderCache.get(chain);
   if (before?.length === length) return before.isFound;
   const isFound = scanForPlaceholder(chain);
-  read.set(chain, { length, isFound });
+  placeholderCache.set(chain, { length, isFound });
   return isFound;
 }
 
@@ -59,7 +62,7 @@ export function isPaperKeyEnough(chain: UserChain): boolean {
 }
 
 /** Returns whether the chain has only the entries that created the account. */
-export function isJustMade(chain: UserChain): boolean {
+export function isNewAccount(chain: UserChain): boolean {
   return chain.entries.length <= (hasPlaceholder(chain) ? FIRST_CHAIN_ENTRIES : 1);
 }
 

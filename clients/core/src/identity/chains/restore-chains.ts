@@ -207,7 +207,7 @@ export async function restoreChains(all: RestorePorts, user: Ref | undefined): P
  * follows a restore of the servers, when they accept only entries that revoke something. Resolves with true if the
  * servers still lack entries.
  */
-export async function showLostChainEntries(
+export async function offerLostChainEntries(
   all: RestorePorts,
   target: RestoredChain,
 ): Promise<boolean> {

@@ -43,7 +43,7 @@ export class PairingAttempt {
   #connection: NodeConnection | undefined;
   #unbind: () => void = () => {};
   #peerArrived = false;
-  #answer: boolean | undefined;
+  #digitsMatch: boolean | undefined;
   #failure: EngineErrorCode | undefined;
   #wake: () => void = () => {};
 
@@ -83,7 +83,7 @@ export class PairingAttempt {
    */
   answerDigits(same: boolean): void {
     if (this.#view?.step !== 'comparing' || (same && this.#view.answered)) return;
-    this.#answer = same;
+    this.#digitsMatch = same;
     if (!same) this.end('LINK_DIGITS');
     this.show({ ...this.#view, answered: true });
     this.#wake();
@@ -104,7 +104,7 @@ export class PairingAttempt {
   async send(body: Unversioned<PairingBody>): Promise<Outcome<undefined>> {
     const answer = await this.#connection?.request({ type: 'pass', body: encodePairingBody(body) });
     if (this.#failure === undefined && answer !== 'closed' && answer?.ok) return success(undefined);
-    if (this.#peerDiffers()) return failure('LINK_DIGITS');
+    if (this.#peerReportedMismatch()) return failure('LINK_DIGITS');
     const code = answer === undefined || answer === 'closed' || answer.ok ? undefined : answer.code;
     return failure(this.#failure ?? code ?? 'LINK_ENDED');
   }
@@ -115,7 +115,7 @@ export class PairingAttempt {
    */
   async leave(): Promise<void> {
     this.#unbind();
-    if (this.#answer === false) await this.send({ step: 'differ' });
+    if (this.#digitsMatch === false) await this.send({ step: 'differ' });
     await this.#connection?.request({ type: 'part' }, PAIRING_LEAVE_MS);
   }
 
@@ -138,12 +138,14 @@ export class PairingAttempt {
 
   /** Waits for the person to confirm the digits. A mismatch reported on the other device overrides a confirmation. */
   async waitForAnswer(untilMs: number): Promise<Outcome<true>> {
-    const answer = await this.wait(untilMs, () => (this.#peerDiffers() ? false : this.#answer));
+    const answer = await this.wait(untilMs, () =>
+      this.#peerReportedMismatch() ? false : this.#digitsMatch,
+    );
     if (!answer.ok) return answer;
     return answer.value ? success(true) : failure('LINK_DIGITS');
   }
 
-  #peerDiffers(): boolean {
+  #peerReportedMismatch(): boolean {
     return this.#bodies.some(({ step }) => step === 'differ');
   }
 
@@ -152,7 +154,7 @@ export class PairingAttempt {
     const { clock } = this.#deps;
     for (;;) {
       // The other device's last messages are read before its departure is reported.
-      const picked = this.cancelled || this.#answer === false ? undefined : findValue();
+      const picked = this.cancelled || this.#digitsMatch === false ? undefined : findValue();
       if (picked !== undefined) return success(picked);
       if (this.#failure !== undefined) return failure(this.#failure);
       const leftMs = untilMs - clock.nowMs();

@@ -27,7 +27,7 @@ export interface Opener {
 }
 
 /** The result of asking a passkey for its PRF secret. `opener`, a key pair wrapped with it, is absent if none came. */
-export interface PasskeyTrial {
+export interface PrfPromptResult {
   readonly credential: Bytes;
   readonly opener?: Opener;
 }
@@ -35,7 +35,7 @@ export interface PasskeyTrial {
 /** Lists the secrets that a device has obtained while signing in to an account. */
 export interface SignInSecrets {
   readonly passkey?: PasskeySecret;
-  readonly trial?: PasskeyTrial;
+  readonly trial?: PrfPromptResult;
   readonly paperKey?: KeyPair;
   /**
    * The PRF-wrapped key pairs of a new account, set only if the account's data is to be restorable on a new device. The

@@ -4,7 +4,7 @@
 import { SerialQueue } from '@rockpool/async/serial-queue';
 import { BLOCK_BYTES, leafInput, toHex } from '@rockpool/protocol';
 import type { Range } from '@rockpool/protocol/mailbox';
-import { recordPlace } from '../../records/logs/entry-id.ts';
+import { positionOfEntry } from '../../records/logs/entry-id.ts';
 import type { Id } from '../../view/entries.ts';
 import { FileFetcher } from '../fetch-files.ts';
 import { blocksIn, covers } from '../file-routes.ts';
@@ -38,7 +38,7 @@ export class BackupFiles {
    */
   #settledBy: 'backup' | 'device' | undefined;
   /** Maps an entry id to the versions of the streams that did not return the whole file when it was read back. */
-  readonly #failed = new Map<Id, string>();
+  readonly #failedReadBacks = new Map<Id, string>();
 
   /**
    * This is true if an upload ran during the first listing, which leaves that listing without a cursor. The next upload
@@ -94,7 +94,7 @@ export class BackupFiles {
     return this.#listings.run(async () => {
       const { openPool, namespace, index, keys, setting } = this.#deps;
       const isInFirstLog = (id: Id) => {
-        const [logKey] = recordPlace(id);
+        const [logKey] = positionOfEntry(id);
         return openPool.logs.log(logKey) !== undefined && !openPool.logs.isSecond(logKey);
       };
       await namespace.list();
@@ -108,11 +108,12 @@ export class BackupFiles {
         ...this.#offers.all().flatMap((it) => (isRecent(openPool, it) ? [] : it.entry.id)),
         ...index.fileEntries().filter((id) => !openPool.files.ofEntry(id) && isInFirstLog(id)),
       ]);
-      if (this.#settledBy !== 'backup' && setting.isOn && keys.hasOpenKey) await this.#save();
+      if (this.#settledBy !== 'backup' && setting.isOn && keys.hasOpenKey)
+        await this.#settleAndStoreListing();
     });
   }
 
-  async #save(): Promise<void> {
+  async #settleAndStoreListing(): Promise<void> {
     const { openPool } = this.#deps;
     // The pool "My devices" keeps all its files, so every wanted file there is awaited.
     const isAwaited = ({ entry, file }: OfferedFile) =>
@@ -166,7 +167,9 @@ export class BackupFiles {
   get awaitsUpload(): boolean {
     return this.#offers
       .all()
-      .some((it) => this.#fits(it) && this.fetcher.awaits(it) && !this.#isComplete(it));
+      .some(
+        (it) => this.#isWithinSizeLimit(it) && this.fetcher.awaits(it) && !this.#isComplete(it),
+      );
   }
 
   /** Returns whether this device knows which blocks of the file the backup has, so that `blocksOf` can be relied on. */
@@ -191,7 +194,8 @@ export class BackupFiles {
   /** Returns whether this device will upload the file, or expects the file's author, who is online, to upload it. */
   isComing(offer: OfferedFile): boolean {
     return (
-      this.#isDue(offer) || (!this.isOwn(offer) && this.#isLeftToAuthor(offer) && this.#fits(offer))
+      this.#isDue(offer) ||
+      (!this.isOwn(offer) && this.#isLeftToAuthor(offer) && this.#isWithinSizeLimit(offer))
     );
   }
 
@@ -222,7 +226,7 @@ export class BackupFiles {
     return this.#complete()
       .filter((it) => isReceived(it) && it.file.size <= bytesMax)
       .map(({ entry }) => entry.id)
-      .filter((id) => this.#failed.get(id) !== this.#versionsOf(id));
+      .filter((id) => this.#failedReadBacks.get(id) !== this.#versionsOf(id));
   }
 
   /**
@@ -237,7 +241,7 @@ export class BackupFiles {
       for (let from = 0; from < offer.file.blocks; from += READ_BLOCKS_MAX) {
         const to = Math.min(offer.file.blocks, from + READ_BLOCKS_MAX);
         if (await this.#hasValid(offer, [from, to])) continue;
-        this.#failed.set(entryId, versions);
+        this.#failedReadBacks.set(entryId, versions);
         this.#deps.counts.files.distrust(entryId);
         return false;
       }
@@ -275,7 +279,7 @@ export class BackupFiles {
     const { openPool, namespace, index } = this.#deps;
     const parts = [];
     for (const id of index.fileEntries().filter((it) => !openPool.files.ofEntry(it))) {
-      const [record] = await openPool.logs.reader.readAt([recordPlace(id)]);
+      const [record] = await openPool.logs.reader.readAt([positionOfEntry(id)]);
       if (record && openPool.logs.isRetracted(record))
         parts.push(...index.ofFile(id).map(({ stream }) => allItemsOf(stream)));
     }
@@ -306,7 +310,7 @@ export class BackupFiles {
   }
 
   isOwn({ entry }: OfferedFile): boolean {
-    return this.#deps.needs.isOwn(recordPlace(entry.id)[0]);
+    return this.#deps.needs.isOwn(positionOfEntry(entry.id)[0]);
   }
 
   /**
@@ -333,7 +337,7 @@ export class BackupFiles {
     const { network, onlySends } = openPool.deps.platform;
     return (
       (this.isOwn(offer) || !(this.#isLeftToAuthor(offer) || onlySends || network.isMetered?.())) &&
-      this.#fits(offer) &&
+      this.#isWithinSizeLimit(offer) &&
       // [FILE-5] The file must have reached this device through this pool. Otherwise a member who knows only the hash
       // of a file from another pool could offer it here, and get it uploaded.
       openPool.files.hasCome(entry.id) &&
@@ -342,7 +346,7 @@ export class BackupFiles {
     );
   }
 
-  #fits({ file }: OfferedFile): boolean {
+  #isWithinSizeLimit({ file }: OfferedFile): boolean {
     const { offer } = this.#deps.service;
     return typeof offer === 'object' && file.size <= offer.fileBytesMax;
   }

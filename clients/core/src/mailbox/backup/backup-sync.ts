@@ -15,7 +15,7 @@ import {
   ERROR_SHOWN_MS,
   FEW_MEMBERS,
   HELPER_TURN_MS,
-  MAIL_PASSES_MAX,
+  POINTER_SCANS_MAX,
   PUT_BLOCKS_MAX,
   WAIT_PAUSE_MS,
 } from '../limits.ts';
@@ -30,12 +30,12 @@ import {
   AUTHORS_TURN_MS,
   CHECK_PAUSES,
   FILE_LISTING_PAUSES,
-  FOUND_EMPTY_MS,
   FULL_PAUSE_MS,
   KEY_WAIT_MS,
   LISTING_PAUSES,
+  NO_BACKUP_RECHECK_MS,
 } from './limits.ts';
-import { msSince, trackMoment } from './moments.ts';
+import { msSince, storeTimestamp } from './moments.ts';
 import { Rewriter } from './rewriter.ts';
 import { encodeKeys, restoreKeys } from './stored-keys.ts';
 
@@ -68,9 +68,9 @@ export class BackupSync implements BackupRoute {
   readonly #rewriter: Rewriter;
   readonly #stored: StoredNamespace;
   /** Lists the backup again later while the pool is open. This task does not keep the pool open. */
-  readonly #later: Task;
+  readonly #nextListing: Task;
   /** [BKP-21] Lists the files again while a file is awaited. This task does not keep the pool open. */
-  readonly #laterFiles: Task;
+  readonly #nextFileListing: Task;
   /** Counts each task's consecutive failures, including requests that got no answer. */
   readonly #failures = new Map<Work, number>();
   /** Serialises writes, so that a deleted message is removed only after the uploads in flight, which may contain it. */
@@ -86,13 +86,13 @@ export class BackupSync implements BackupRoute {
   #hasSoughtDuplicates = false;
   #emptiedMs = -Infinity;
   #listedMs = 0;
-  #waits = 0;
-  #fileWaits = 0;
+  #listingBackoffStep = 0;
+  #fileListingBackoffStep = 0;
   /**
    * Counts the consecutive reads after which listed records were missing. A single such read may only mean that an item
    * was replaced in the meantime.
    */
-  #faults = 0;
+  #faultyReadsInARow = 0;
   #hasFaultyFiles = false;
 
   constructor(components: Components, mail: MailRoute, onFetched: () => void) {
@@ -102,10 +102,10 @@ export class BackupSync implements BackupRoute {
     this.#rewriter = new Rewriter(components);
     this.#stored = new StoredNamespace(components.openPool, components.namespace, 'records');
     this.files = new BackupFiles(components);
-    this.#later = new Task(components.openPool.scope, () => this.tasks.read.run());
-    this.#laterFiles = new Task(components.openPool.scope, async () => {
+    this.#nextListing = new Task(components.openPool.scope, () => this.tasks.read.run());
+    this.#nextFileListing = new Task(components.openPool.scope, async () => {
       if (!components.setting.isOn || !this.files.awaitsUpload) return;
-      this.#fileWaits += 1;
+      this.#fileListingBackoffStep += 1;
       await this.tasks.list.run();
     });
     this.tasks = {
@@ -194,7 +194,7 @@ export class BackupSync implements BackupRoute {
       !this.tasks.upkeep.isPending &&
       !this.tasks.read.isPending;
     if (refused('down').length + refused('off').length > 0 || staysOff) return 'down';
-    if (this.#faults > 1 || this.#hasFaultyFiles) return 'faulty';
+    if (this.#faultyReadsInARow > 1 || this.#hasFaultyFiles) return 'faulty';
     if (refused('full').length > 0 && service.backupsAtLimit.has(openPool.id)) return 'atLimit';
     if (refused('full').some(([work]) => work !== 'upload')) return 'full';
     if (refused('full').length > 0) return 'filesFull';
@@ -247,7 +247,7 @@ export class BackupSync implements BackupRoute {
   }
 
   onPointer(): void {
-    this.#fileWaits = 0;
+    this.#fileListingBackoffStep = 0;
     void this.tasks.list.run();
   }
 
@@ -256,13 +256,15 @@ export class BackupSync implements BackupRoute {
    * likely to follow.
    */
   expectFiles(): void {
-    this.#fileWaits = 0;
+    this.#fileListingBackoffStep = 0;
     this.#listFilesLater();
   }
 
   #listFilesLater(): void {
     const { random } = this.#components.openPool.deps.platform;
-    this.#laterFiles.runAfter(backoffMs(FILE_LISTING_PAUSES, this.#fileWaits, random));
+    this.#nextFileListing.runAfter(
+      backoffMs(FILE_LISTING_PAUSES, this.#fileListingBackoffStep, random),
+    );
   }
 
   async #listFiles(): Promise<void> {
@@ -310,10 +312,14 @@ export class BackupSync implements BackupRoute {
     const { namespace, setting } = this.#components;
     const isWaiting =
       this.waitsForKey || (setting.isOn && (this.error || namespace.switch?.on === 0));
-    if (!isWaiting) this.#waits = 0;
-    this.#later.runAfter(
+    if (!isWaiting) this.#listingBackoffStep = 0;
+    this.#nextListing.runAfter(
       isWaiting
-        ? backoffMs(LISTING_PAUSES, this.#waits, this.#components.openPool.deps.platform.random)
+        ? backoffMs(
+            LISTING_PAUSES,
+            this.#listingBackoffStep,
+            this.#components.openPool.deps.platform.random,
+          )
         : LISTING_PAUSES.maxMs,
     );
   }
@@ -342,7 +348,7 @@ export class BackupSync implements BackupRoute {
     const { openPool } = this.#components;
     const mayBeTracked = isLacking || this.waitsForKey || this.stage === 'unread';
     const waitedMs = mayBeTracked ? await msSince(openPool, 'lackedKey') : undefined;
-    if (isLacking === (waitedMs === undefined)) trackMoment(openPool, 'lackedKey', isLacking);
+    if (isLacking === (waitedMs === undefined)) storeTimestamp(openPool, 'lackedKey', isLacking);
     this.waitsForKey = isLacking;
     this.#isWaitingForKey = isLacking && (waitedMs ?? 0) < KEY_WAIT_MS;
   }
@@ -350,7 +356,7 @@ export class BackupSync implements BackupRoute {
   async #read(): Promise<void> {
     const { service, openPool, namespace, fetcher, removals, setting, uploader } = this.#components;
     if (!openPool.isOwn) await service.scheduler.afterMail(openPool);
-    const wasEmpty = ((await msSince(openPool, 'foundEmpty')) ?? Infinity) < FOUND_EMPTY_MS;
+    const wasEmpty = ((await msSince(openPool, 'foundEmpty')) ?? Infinity) < NO_BACKUP_RECHECK_MS;
     if (wasEmpty && !setting.wasChosen && !this.mayLackSetting) {
       this.stage = 'fetched';
       return this.#onFetched();
@@ -366,16 +372,16 @@ export class BackupSync implements BackupRoute {
     this.stage = 'fetched';
     this.#onFetched();
     if (!setting.wasChosen && namespace.streams.size === 0 && isSwitchRead)
-      return trackMoment(openPool, 'foundEmpty');
+      return storeTimestamp(openPool, 'foundEmpty');
     if (isFetched && !openPool.deps.platform.onlySends && fetcher.contradicting.size === 0)
       await store(async () => ({ keys: await encodeKeys(this.#components) }));
     // The fetch may have brought record bodies that were missing.
     uploader.reconsider();
     void this.tasks.upkeep.run();
-    this.#faults = fetcher.failedLogs().length > 0 ? this.#faults + 1 : 0;
-    if (this.#faults === 1) this.tasks.read.runAfter(CONFIRMATION_WAIT_MS);
+    this.#faultyReadsInARow = fetcher.failedLogs().length > 0 ? this.#faultyReadsInARow + 1 : 0;
+    if (this.#faultyReadsInARow === 1) this.tasks.read.runAfter(CONFIRMATION_WAIT_MS);
     this.#listLater();
-    this.#waits += 1;
+    this.#listingBackoffStep += 1;
     await openPool.allEntries();
     const hasFiles = openPool.history.hasSettled || openPool.entries.fileEntries().length > 0;
     if (hasFiles && (setting.isOn || namespace.switch?.on !== 0)) await this.files.list();
@@ -518,7 +524,7 @@ export class BackupSync implements BackupRoute {
       const count = openPool.entries.fileEntries().length;
       const due = this.files.dueHere();
       if (this.files.turns.isWaiting && this.#mayUpload) this.tasks.upload.runAfter(HELPER_TURN_MS);
-      const toldEvery = Math.ceil(due.length / MAIL_PASSES_MAX);
+      const toldEvery = Math.ceil(due.length / POINTER_SCANS_MAX);
       for (const [at, next] of due.entries()) {
         if (!this.#mayUpload || (this.#isWaitingForKey && !this.files.isOwn(next))) return;
         // A large file goes to the mailbox first, because people are waiting for it there and both uploads share a
@@ -545,7 +551,7 @@ export class BackupSync implements BackupRoute {
     if (this.files.isPartial) await this.#components.openPool.deps.swarm.offersProcessed();
     if (this.files.lacksRows) await this.files.list();
     this.completeFiles = reuseIfEqual(this.completeFiles, this.files.complete());
-    if (await fetcher.fetch()) this.#fileWaits = 0;
+    if (await fetcher.fetch()) this.#fileListingBackoffStep = 0;
     this.#hasFaultyFiles = fetcher.failedTags().length > 0;
     if (this.#hasFaultyFiles) this.#mail.onBackupChanged(false);
     if (this.files.awaitsUpload) this.#listFilesLater();

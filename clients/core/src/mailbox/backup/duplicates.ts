@@ -31,7 +31,7 @@ export async function dropDuplicates(components: Components, writes: SerialQueue
   const [start = 0] = openPool.deps.platform.random.bytes(1);
   found.push(...found.splice(0, Math.floor((found.length * start) / 256)));
   while (found.length > 0) {
-    const proven = await provenOf(components, found.splice(0, DUPLICATES_AT_ONCE));
+    const proven = await confirmedDuplicates(components, found.splice(0, DUPLICATES_AT_ONCE));
     if (proven.length === 0) return;
     await writes.run(async () => {
       // A retraction may have moved an item from the surviving stream into the duplicate in the meantime.
@@ -70,7 +70,7 @@ function candidatesOf({ openPool, index, keys }: Components, logKey: string): re
 }
 
 /** Returns the candidates whose surviving streams have returned every record of the duplicate, with the same body. */
-async function provenOf({ namespace }: Components, candidates: readonly Candidate[]) {
+async function confirmedDuplicates({ namespace }: Components, candidates: readonly Candidate[]) {
   const read = new Map<string, Set<string>>();
   for await (const { slice, items } of namespace.readSlices(candidates.flat())) {
     const records = read.get(slice.stream.id) ?? new Set();

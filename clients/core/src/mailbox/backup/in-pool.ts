@@ -42,7 +42,7 @@ export class BackupInPool implements PoolPlugin, ScheduledPool {
   #view: PoolBackup | undefined;
   #hasSent = false;
   /** This is true while a removed device's logs cannot be ended yet, as the backup may have more of their records. */
-  #isAwaited = false;
+  #isRemovalWaiting = false;
 
   constructor(
     service: MailboxService,
@@ -56,9 +56,9 @@ export class BackupInPool implements PoolPlugin, ScheduledPool {
     });
     this.#backupSync = new BackupSync(this.components, mail, () => {
       openPool.keeping.resume();
-      if (!this.#isAwaited || this.#backupSync.waitsForKey || this.components.fetcher.hasGap)
+      if (!this.#isRemovalWaiting || this.#backupSync.waitsForKey || this.components.fetcher.hasGap)
         return;
-      this.#isAwaited = false;
+      this.#isRemovalWaiting = false;
       openPool.deps.followUpRemovalsSoon();
     });
     this.#backupSync.wasFilled = memo?.wasFilled ?? false;
@@ -230,7 +230,7 @@ export class BackupInPool implements PoolPlugin, ScheduledPool {
       .some((logKey) => deviceOf(logKey) === device);
     const hasMore =
       this.#mayExist && (isListed || waitsForKey || (isExpected && stage !== 'fetched'));
-    this.#isAwaited ||= hasMore;
+    this.#isRemovalWaiting ||= hasMore;
     return hasMore;
   }
 

@@ -35,7 +35,7 @@ export const NEWEST_RECORDS = 32;
 export const NEWEST_AT_ONCE_DEVICES = 6;
 export const NEWEST_DEVICES = 24;
 /** A device that has found no backup for a pool checks again at most this often. */
-export const FOUND_EMPTY_MS = 24 * 3600 * 1000;
+export const NO_BACKUP_RECHECK_MS = 24 * 3600 * 1000;
 /**
  * A device that lacks a backup key holds back its uploads for at most this long. Meanwhile its messages may be only in
  * the mailbox, so the wait must end before they expire there.

@@ -17,7 +17,7 @@ export async function msSince(openPool: OpenPool, moment: Moment): Promise<numbe
   return row && Math.abs(openPool.deps.session.nowMs() - row.ms);
 }
 
-export function trackMoment(openPool: OpenPool, moment: Moment, isTracked = true): void {
+export function storeTimestamp(openPool: OpenPool, moment: Moment, isTracked = true): void {
   const row = { v: 1, ms: Math.floor(openPool.deps.session.nowMs()) };
   openPool.deps.writer.putUnawaited(
     keyOf(openPool, moment),

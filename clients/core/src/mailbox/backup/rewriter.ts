@@ -75,7 +75,7 @@ export class Rewriter {
           .flatMap(({ logKey, header: { seq } }) =>
             slicesIn(this.#components, logKey, [seq, seq + 1]),
           );
-    await this.#clean(slices.filter((it) => openPool.isOwner || this.#isOwn(it)));
+    await this.#removeRetractedBodies(slices.filter((it) => openPool.isOwner || this.#isOwn(it)));
     if (due.some(({ what }) => what === 'moved')) {
       const isEarlier = (key: string) => needs.isOwn(key) && !openPool.logs.ownKeys.includes(key);
       await namespace.drop(this.#streams().filter((it) => this.#isOwn(it) && isEarlier(it.logKey)));
@@ -102,7 +102,7 @@ export class Rewriter {
     if (spare.length > 0) await namespace.drop(spare);
   }
 
-  async #clean(slices: readonly LogSlice[]): Promise<void> {
+  async #removeRetractedBodies(slices: readonly LogSlice[]): Promise<void> {
     const { namespace, openPool } = this.#components;
     const cleaned = new Set<string>();
     for await (const { slice, items } of namespace.readSlices(slices)) {

@@ -36,7 +36,7 @@ export class StoredListing {
   /** The streams that have left the backup since the stored cursor, by id. Rows loaded later must not add them back. */
   readonly #gone = new Map<string, Stream>();
   /** The streams in `#gone` for which `showLosses` has not yet looked up the file that they belonged to. */
-  #unexplained: Stream[] = [];
+  #goneToLookUp: Stream[] = [];
   #cursor: Bytes | undefined;
 
   constructor(openPool: OpenPool, namespace: Namespace, index: StreamIndex) {
@@ -49,7 +49,7 @@ export class StoredListing {
       this.#wasListedAnew ||= isWhole;
       for (const stream of this.#entries ? gone : []) {
         this.#gone.set(stream.id, stream);
-        this.#unexplained.push(stream);
+        this.#goneToLookUp.push(stream);
       }
     };
   }
@@ -142,7 +142,7 @@ export class StoredListing {
    * available.
    */
   async showLosses(): Promise<void> {
-    for (const stream of this.#unexplained.splice(0)) {
+    for (const stream of this.#goneToLookUp.splice(0)) {
       const entryId = this.isPartial && (await this.#index.readLabel(stream));
       if (!entryId || (await this.#addPart(`/settled/${entryId}/`)) === 0) continue;
       this.#entries?.add(entryId);
@@ -156,7 +156,7 @@ export class StoredListing {
    */
   changes(isSettled: (entryId: Id) => boolean): readonly Row[] | undefined {
     const { cursor, streams } = this.#namespace;
-    if (cursor === undefined || this.#unexplained.length > 0) return undefined;
+    if (cursor === undefined || this.#goneToLookUp.length > 0) return undefined;
     const versions = new Map<string, number>();
     const rows: Row[] = [];
     for (const stream of streams.values()) {

@@ -38,7 +38,7 @@ export class Writer {
    */
   readonly #counts = { sent: 0, own: -1, files: -1 };
   /** This is true once the drops and key wraps that remained from an earlier run are done. */
-  #hasKeptUp = false;
+  #hasRunUpkeep = false;
 
   constructor(components: Components, reader: Reader) {
     const { scope } = components.openPool;
@@ -48,7 +48,7 @@ export class Writer {
       own: new Task(scope, () => this.#repeat(() => this.#writeOwn())),
       upkeep: new Task(scope, () => this.#repeat(() => this.#runUpkeep())),
       files: new Task(scope, () => this.#uploadFiles()),
-      endError: new Task(scope, async () => this.#show(undefined)),
+      endError: new Task(scope, async () => this.#setError(undefined)),
     };
   }
 
@@ -69,7 +69,7 @@ export class Writer {
     const isUploading = Object.values(ownItems.files).some(({ state }) => state === 'uploading');
     if (isUploading || fileUploader.hasUndecided) return true;
     if (Math.min(own, files) < sent) return sent > 0 || undefined;
-    return this.#hasKeptUp ? false : undefined;
+    return this.#hasRunUpkeep ? false : undefined;
   }
 
   runAllAfter(delayMs: number): void {
@@ -88,7 +88,7 @@ export class Writer {
 
   #reportLoss(): void {
     const sinceMs = this.#components.openPool.deps.platform.clock.nowMs() - this.#deletionMs;
-    if (this.#mayHaveLost && sinceMs > DELETION_EXPLAINS_MS) this.#show('emptied');
+    if (this.#mayHaveLost && sinceMs > DELETION_EXPLAINS_MS) this.#setError('emptied');
     this.#mayHaveLost = false;
   }
 
@@ -102,7 +102,7 @@ export class Writer {
       for (let hasMore = true; hasMore && this.isReady; ) hasMore = await step();
     } catch (cause) {
       const reason = cause instanceof NotNow ? cause.reason : undefined;
-      if (reason === 'full') this.#show('full');
+      if (reason === 'full') this.#setError('full');
       if (reason === 'off') await this.#onRefusedAsOff();
       throw cause;
     }
@@ -115,7 +115,7 @@ export class Writer {
   async #onRefusedAsOff(): Promise<void> {
     await this.#components.namespace.list();
     await this.#reader.tasks.records.run();
-    if (this.#components.switch.isOn) this.#show('faulty');
+    if (this.#components.switch.isOn) this.#setError('faulty');
   }
 
   async #writeOwn(): Promise<boolean> {
@@ -138,7 +138,7 @@ export class Writer {
     }
     if (namespace.switch?.on === 0) return false;
     await keys.wrapAll();
-    this.#hasKeptUp = true;
+    this.#hasRunUpkeep = true;
     if (this.#components.openPool.deps.platform.onlySends) return false;
     await this.#writeStatus();
     const hasUploaded = await this.#uploadRecords((logKey) => !needs.isOwn(logKey));
@@ -171,7 +171,7 @@ export class Writer {
       this.#mayHaveLost = true;
       this.tasks.upkeep.runAfter(CONFIRMATION_WAIT_MS);
     }
-    if (this.error === 'full') this.#show(undefined);
+    if (this.error === 'full') this.#setError(undefined);
     ownItems.updateLogs(index);
     return true;
   }
@@ -191,7 +191,7 @@ export class Writer {
     if (!this.#components.switch.isOn) ownItems.updateFiles({});
   }
 
-  #show(error: MailboxError | undefined): void {
+  #setError(error: MailboxError | undefined): void {
     this.error = error;
     if (error !== undefined) this.tasks.endError.postpone(ERROR_SHOWN_MS);
     this.#components.openPool.changed();

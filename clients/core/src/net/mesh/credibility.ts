@@ -24,13 +24,13 @@ const HALF_LIFE_MS = 7 * 86_400_000;
  * A device counts as unreliable (`isSilent`) from this many failed deliveries on. One or two mean nothing, because a
  * phone that is locked during a transfer fails too.
  */
-const SILENT_FROM = 2.5;
+const UNRELIABLE_FAILURES_MIN = 2.5;
 /** The counts are capped, so that years of good deliveries cannot outweigh weeks of recent failures. */
 const COUNT_MAX = 20;
 const DEVICES_MAX = 256;
 const SAVE_MS = 60_000;
 /** The counts are stored as integers, multiplied by this factor. */
-const UNIT = 1_000;
+const STORED_COUNT_SCALE = 1_000;
 /** Each element of `devices` is [device id, promises kept, promises broken, time of the last update]. */
 const rowSchema = map({
   v: oneOf(1),
@@ -64,7 +64,11 @@ export class Credibility {
     const row = await this.#platform.store.get(rowKeys.credibility);
     const decoded = row && decodeCbor(row, rowSchema, row.length);
     for (const [device, kept, broken, ms] of decoded?.ok ? decoded.value.devices : [])
-      this.#counts.set(toHex(device), { kept: kept / UNIT, broken: broken / UNIT, ms });
+      this.#counts.set(toHex(device), {
+        kept: kept / STORED_COUNT_SCALE,
+        broken: broken / STORED_COUNT_SCALE,
+        ms,
+      });
   }
 
   stop(): void {
@@ -79,7 +83,7 @@ export class Credibility {
 
   isSilent(device: string): boolean {
     const { kept, broken } = this.#decayedCounts(device);
-    return broken >= SILENT_FROM && broken > kept;
+    return broken >= UNRELIABLE_FAILURES_MIN && broken > kept;
   }
 
   /** Counts a delivered block. Like failures, deliveries are counted at most once in STRIKE_PAUSE_MS. */
@@ -119,7 +123,12 @@ export class Credibility {
     if (this.#isSaved) return;
     this.#isSaved = true;
     const devices = [...this.#counts].map(([device, { kept, broken, ms }]) => {
-      return [fromHex(device), Math.round(kept * UNIT), Math.round(broken * UNIT), ms];
+      return [
+        fromHex(device),
+        Math.round(kept * STORED_COUNT_SCALE),
+        Math.round(broken * STORED_COUNT_SCALE),
+        ms,
+      ];
     });
     this.#writer.putUnawaited(rowKeys.credibility, encodeCbor({ v: 1, devices }));
   }

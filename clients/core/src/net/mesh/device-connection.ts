@@ -25,7 +25,7 @@ import { CONNECT_TIMEOUT_MS, CONTROL_BUFFER_MAX_BYTES, PEER_PING_MS } from '../l
 import { openConnection } from '../paths/hidden-address.ts';
 import { explainError, relayFaultOf } from '../paths/path-error.ts';
 import type { ConnectionDeps } from './connection-deps.ts';
-import { LazyExtra } from './extra/lazy-extra.ts';
+import { LazyExtraConnections } from './extra/lazy-extra.ts';
 import { bindingOf, type ConnectionParties, isHelloValid } from './hello.ts';
 import { MovableChannel } from './movable-channel.ts';
 import { Negotiation } from './negotiation.ts';
@@ -50,7 +50,7 @@ export class DeviceConnection implements Peer {
   relayed: boolean;
   bulkOpen = false;
   closed = false;
-  extra: LazyExtra | undefined;
+  extra: LazyExtraConnections | undefined;
   /**
    * Says why the connection failed before the other device was authenticated. The field is undefined if the connection
    * ended in another way.
@@ -77,7 +77,7 @@ export class DeviceConnection implements Peer {
   readonly #timers = new Set<() => void>();
   readonly #recovery: PathRecovery;
   /** Measures the path in place of WebRTC's statistics. It is undefined until the channels have moved to TLS. */
-  #measureMoved: (() => PathMeasurement) | undefined;
+  #measureTls: (() => PathMeasurement) | undefined;
 
   constructor(parties: ConnectionParties, deps: DeviceConnectionDeps, paths: IcePaths) {
     this.parties = parties;
@@ -156,20 +156,20 @@ export class DeviceConnection implements Peer {
 
   /** Restarts ICE after a network change, before the connection is lost. A connection that cannot change its path is closed. */
   networkChanged(): void {
-    if (this.#measureMoved || !this.#deps.canRestartIce) this.close();
+    if (this.#measureTls || !this.#deps.canRestartIce) this.close();
     else if (!this.closed && this.#handlers !== undefined) this.#connection.restartIce();
   }
 
   async measure(): Promise<PathMeasurement> {
-    if (this.#measureMoved === undefined) return this.#connection.stats();
+    if (this.#measureTls === undefined) return this.#connection.stats();
     const { roundTripMs } = this;
-    return { ...this.#measureMoved(), ...(roundTripMs === undefined ? {} : { roundTripMs }) };
+    return { ...this.#measureTls(), ...(roundTripMs === undefined ? {} : { roundTripMs }) };
   }
 
   /** Returns undefined once the connection has moved to TLS, because TCP hides packet loss. */
   async lossRatio(): Promise<number | undefined> {
-    const ratio = this.#measureMoved ? undefined : await this.#probe.lossRatio();
-    return this.#measureMoved ? undefined : ratio;
+    const ratio = this.#measureTls ? undefined : await this.#probe.lossRatio();
+    return this.#measureTls ? undefined : ratio;
   }
 
   /** Restarts ICE with new relay credentials before the old credentials expire. Returns false if a restart is not possible. */
@@ -327,8 +327,7 @@ export class DeviceConnection implements Peer {
     else if (frame.type === 'pong') {
       this.#pingsLost = 0;
       const rtt = this.#deps.platform.clock.nowMs() - frame.time;
-      if (rtt >= 0 && (this.#measureMoved || this.roundTripMs === undefined))
-        this.roundTripMs = rtt;
+      if (rtt >= 0 && (this.#measureTls || this.roundTripMs === undefined)) this.roundTripMs = rtt;
     } else handlers.onFrame(frame);
   }
 
@@ -349,12 +348,12 @@ export class DeviceConnection implements Peer {
     this.#ping();
   }
 
-  #createExtra(handlers: PeerHandlers): LazyExtra {
-    return new LazyExtra(this, {
+  #createExtra(handlers: PeerHandlers): LazyExtraConnections {
+    return new LazyExtraConnections(this, {
       ...{ ...this.#deps, parties: this.parties, first: this.#connection, handlers },
       channels: [this.#control, this.#bulk],
       onMoved: (measure) => {
-        this.#measureMoved = measure;
+        this.#measureTls = measure;
         this.#recovery.stop();
       },
       close: () => this.close(),
@@ -371,7 +370,7 @@ export class DeviceConnection implements Peer {
     if (this.closed) return;
     if (this.#pingsLost >= PINGS_LOST_MAX) {
       // On TLS the lost pings do not count against the device, because without ICE a broken path looks the same.
-      if (this.#measureMoved === undefined) this.score.strike('neighbour');
+      if (this.#measureTls === undefined) this.score.strike('neighbour');
       this.close();
       return;
     }
@@ -391,7 +390,7 @@ export class DeviceConnection implements Peer {
   }
 
   #stateChanged(state: Parameters<PeerConnectionEvents['onState']>[0]): void {
-    if (this.closed || this.#measureMoved) return;
+    if (this.closed || this.#measureTls) return;
     if (state === 'connected') this.#recovery.stop();
     else if (state === 'closed') this.close();
     else if (state !== 'disconnected' && state !== 'failed') return;

@@ -32,7 +32,7 @@ import type { RecentIds } from './recent-ids.ts';
 import { relayTo, type Score } from './scores.ts';
 import { decodeSignal, encryptSignal, signalInfo, verifyDescription } from './signal-proof.ts';
 import type { Route, SignalRoutes } from './signal-routes.ts';
-import { Suspects } from './suspects.ts';
+import { SuspectedRelays } from './suspects.ts';
 
 export interface DirectAttemptsDeps {
   readonly mesh: MeshDeps;
@@ -65,11 +65,11 @@ export class DirectAttempts {
   hasFailed = false;
   readonly isInitiator: boolean;
   readonly #deps: DirectAttemptsDeps;
-  readonly #suspects: Suspects;
+  readonly #suspects: SuspectedRelays;
   readonly #movedMs: number[] = [];
   #attempt = 0;
   /** The number of consecutive attempts without an answer, including the current attempt. */
-  #unanswered = 0;
+  #unansweredAttempts = 0;
   /** All signals of an attempt take one route, so that no ICE candidate overtakes its session description. */
   #route: { readonly way: Route; readonly sinceMs: number } | undefined;
   readonly #sends = new SerialQueue();
@@ -79,7 +79,7 @@ export class DirectAttempts {
 
   constructor(deps: DirectAttemptsDeps) {
     this.#deps = deps;
-    this.#suspects = new Suspects(deps.mesh.platform.clock, toHex(deps.remote.device));
+    this.#suspects = new SuspectedRelays(deps.mesh.platform.clock, toHex(deps.remote.device));
     this.isInitiator = toHex(deps.self.device) > toHex(deps.remote.device);
   }
 
@@ -144,7 +144,7 @@ export class DirectAttempts {
     const { mesh, pool } = this.#deps;
     if (mesh.lacksRelay) this.error = error('noRelay');
     if (mesh.paths() === undefined) return;
-    this.#begin(way);
+    this.#beginAttempt(way);
     if (this.isInitiator) {
       this.#open(mesh.platform.random.bytes(16));
       return;
@@ -158,19 +158,21 @@ export class DirectAttempts {
    * Chooses the route for a new attempt's signals. It prefers `back`, the route on which a `restart` signal arrived,
    * unless the last attempt was signalled through another member and got no answer.
    */
-  #begin(back: Route | undefined): void {
+  #beginAttempt(back: Route | undefined): void {
     const { routes, remote } = this.#deps;
     const last = this.#route?.way ?? 'server';
-    const isLastLost = this.#unanswered > 0;
+    const isLastLost = this.#unansweredAttempts > 0;
     if (isLastLost && last !== 'server' && last.first.device !== toHex(remote.device))
       this.#suspects.add(last.first);
     this.hasFailed ||= isLastLost;
     const isTrusted = back === 'server' || !isLastLost || last === 'server';
-    this.#take((isTrusted ? back : undefined) ?? routes.choose(remote.device, this.#unanswered));
-    this.#unanswered++;
+    this.#useRoute(
+      (isTrusted ? back : undefined) ?? routes.choose(remote.device, this.#unansweredAttempts),
+    );
+    this.#unansweredAttempts++;
   }
 
-  #take(way: Route): Route {
+  #useRoute(way: Route): Route {
     this.#route = { way, sinceMs: this.#nowMs() };
     return way;
   }
@@ -199,7 +201,7 @@ export class DirectAttempts {
       sign: (message: Bytes) => self.sign(message),
       poolHead: () => mesh.poolHead(pool),
       paths: () => mesh.paths(),
-      answerTimeoutMs: ANSWER_TIMEOUT_FIRST_MS * 2 ** Math.max(0, this.#unanswered - 1),
+      answerTimeoutMs: ANSWER_TIMEOUT_FIRST_MS * 2 ** Math.max(0, this.#unansweredAttempts - 1),
       sendSignal: (signal: PeerSignal) => this.#send(signal),
       onAuthenticated: (opened: DeviceConnection, head: Head) =>
         this.#onAuthenticated(opened, head),
@@ -291,7 +293,7 @@ export class DirectAttempts {
       const body = await encryptSignal(mesh.platform.crypto, signal, remote.ecdh, info);
       const current = this.#route;
       const isCurrent = current && this.#nowMs() - current.sinceMs < CONNECT_TIMEOUT_MS;
-      const way = isCurrent ? current.way : this.#take(routes.choose(remote.device, 0));
+      const way = isCurrent ? current.way : this.#useRoute(routes.choose(remote.device, 0));
       await routes.send(way, remote.device, body);
     };
     return this.#sends
@@ -314,9 +316,9 @@ export class DirectAttempts {
       role === 'offer' && !this.isInitiator && !usedIds.has(id) && this.#isOfferAllowed();
     const connection = this.#withId(id) ?? (mayOpen() ? this.#open(id) : undefined);
     if (connection === undefined) return;
-    this.#unanswered = 0;
+    this.#unansweredAttempts = 0;
     this.#suspects.onAnswer(back === 'server' ? undefined : back.first.device);
-    if (role === 'offer') this.#take(back);
+    if (role === 'offer') this.#useRoute(back);
     connection.onRemoteDescription(verified.value);
   }
 
@@ -328,7 +330,7 @@ export class DirectAttempts {
     if (back !== 'server' && (this.active !== undefined || back.first.score?.rests(role))) return;
     if (!this.isInitiator || isNew(this.active) || isNew(this.pending)) return;
     if (!this.#isOfferAllowed()) return;
-    this.#begin(back);
+    this.#beginAttempt(back);
     this.#open(this.#deps.mesh.platform.random.bytes(16));
   }
 

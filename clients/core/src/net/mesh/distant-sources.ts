@@ -35,7 +35,7 @@ export interface DistantSourcesDeps {
  * The hop limits of the first queries. The limits are low because, if many devices have the file, only the near devices
  * should connect.
  */
-const FIRST_HOPS = [2, 3];
+const FIRST_HOP_LIMITS = [2, 3];
 
 export class DistantSources {
   readonly #deps: DistantSourcesDeps;
@@ -44,7 +44,7 @@ export class DistantSources {
   /** The devices that have asked for a file which this device serves, by device id. */
   readonly #askers = new Map<string, { readonly relays: readonly string[]; cancel(): void }>();
   /** For each file's root hash, the map has the number of queries so far and the number of checks until the next query. */
-  #asked = new Map<string, { questions: number; pause: number }>();
+  #queriesByFile = new Map<string, { questions: number; pause: number }>();
   #cancelCheck: (() => void) | undefined;
 
   constructor(deps: DistantSourcesDeps) {
@@ -100,9 +100,9 @@ export class DistantSources {
     this.#cancelCheck = undefined;
     this.setAsking(true);
     const stalled = this.#deps.stalled().map((root) => {
-      return { root, state: this.#asked.get(toHex(root)) ?? { questions: 0, pause: 0 } };
+      return { root, state: this.#queriesByFile.get(toHex(root)) ?? { questions: 0, pause: 0 } };
     });
-    this.#asked = new Map(stalled.map(({ root, state }) => [toHex(root), state]));
+    this.#queriesByFile = new Map(stalled.map(({ root, state }) => [toHex(root), state]));
     // When the query for one file is due, it names the other stalled files too, so that more files do not cause more
     // queries.
     const isDue = stalled.filter(({ state }) => state.pause-- === 0).length > 0;
@@ -132,7 +132,7 @@ export class DistantSources {
     const relays = named.slice(0, LOCATE_RELAYS_MAX).flatMap(({ device }) => fromHex(device) ?? []);
     const id = platform.random.bytes(16);
     this.#seen.add(id);
-    const hops = FIRST_HOPS[round] ?? SIGNAL_HOPS_MAX;
+    const hops = FIRST_HOP_LIMITS[round] ?? SIGNAL_HOPS_MAX;
     this.#send({ type: 'locate', id, from: self, roots, relays, hops });
   }
 

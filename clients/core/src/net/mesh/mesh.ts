@@ -6,10 +6,10 @@ import { logOf } from '../../base/log.ts';
 import type { Relaying } from '../../view/pool.ts';
 import {
   ALWAYS_ON_CONNECTIONS_MAX,
-  BROUGHT_PER_MINUTE_MAX,
   CONNECTIONS_MAX,
+  FORWARDED_PER_MINUTE_MAX,
   OFFERS_PER_MINUTE_MAX,
-  PASSED_PER_MINUTE_MAX,
+  RECEIVED_FORWARDS_PER_MINUTE_MAX,
 } from '../limits.ts';
 import { Relay } from './circuits/relay.ts';
 import type { DeviceConnection } from './device-connection.ts';
@@ -48,8 +48,8 @@ export class Mesh {
       signals: new SignalQueues(logOf(deps.platform, 'mesh')),
       usedIds: new RecentIds(),
       offerLimit: new MinuteLimit(clock, OFFERS_PER_MINUTE_MAX),
-      passedLimit: new MinuteLimit(clock, PASSED_PER_MINUTE_MAX),
-      broughtLimit: new MinuteLimit(clock, BROUGHT_PER_MINUTE_MAX),
+      passedLimit: new MinuteLimit(clock, FORWARDED_PER_MINUTE_MAX),
+      broughtLimit: new MinuteLimit(clock, RECEIVED_FORWARDS_PER_MINUTE_MAX),
       hasSpace: () => this.#targets().length < max,
       makeSpace: () => this.#makeSpace(),
     };

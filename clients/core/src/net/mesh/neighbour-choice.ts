@@ -31,7 +31,7 @@ export class NeighbourChoice {
   spares: ReadonlySet<string> = new Set();
   readonly #deps: NeighbourChoiceDeps;
   readonly #spares = new Spares();
-  readonly #next = new NextReachable();
+  readonly #nextReachableSearch = new NextReachable();
 
   constructor(deps: NeighbourChoiceDeps) {
     this.#deps = deps;
@@ -53,7 +53,7 @@ export class NeighbourChoice {
 
   networkChanged(): void {
     this.#spares.reset();
-    this.#next.reset();
+    this.#nextReachableSearch.reset();
   }
 
   update(): void {
@@ -78,7 +78,7 @@ export class NeighbourChoice {
   #nextReachable(): readonly string[] {
     const { self, online, targets } = this.#deps;
     if (![...targets.values()].some(({ direct }) => direct.active)) return [];
-    return this.#next.choose(online.identified(), self, (id, next) => {
+    return this.#nextReachableSearch.choose(online.identified(), self, (id, next) => {
       if (!this.#countsAsNeighbour(id) || this.#deps.hasRested(id, relayTo(next))) return 'failed';
       if (targets.get(id)?.peer) return 'connected';
       return this.#reachOf(id) === 'failed' ? 'failed' : 'trying';

@@ -18,10 +18,10 @@ export function nextHops(
 }
 
 export function isCloser(device: string, than: string, target: string): boolean {
-  const place = placeOf(target);
-  return Math.abs(placeOf(device) - place) < Math.abs(placeOf(than) - place);
+  const place = numericIdOf(target);
+  return Math.abs(numericIdOf(device) - place) < Math.abs(numericIdOf(than) - place);
 }
 
-function placeOf(device: string): number {
+function numericIdOf(device: string): number {
   return Number.parseInt(device.slice(0, COMPARED_DIGITS), 16);
 }

@@ -10,7 +10,7 @@ export type Contact = 'connected' | 'trying' | 'failed';
 const ATTEMPTS_MAX = 3;
 
 export class NextReachable {
-  #reached: string | undefined;
+  #standIn: string | undefined;
   readonly #failed = new Set<string>();
   #failures = 0;
 
@@ -27,7 +27,7 @@ export class NextReachable {
     const idAt = (step: number) => ring[(own + step) % ring.length] ?? '';
     // If the connection to the successor's stand-in is lost, the network may have changed, so the devices that failed
     // earlier get another try.
-    if (this.#reached !== undefined && contactOf(this.#reached, idAt(1)) !== 'connected')
+    if (this.#standIn !== undefined && contactOf(this.#standIn, idAt(1)) !== 'connected')
       this.reset();
     const pace = this.#failures < SPARES_TRIED_QUICKLY ? ATTEMPTS_MAX : 1;
     const tried: string[] = [];
@@ -40,7 +40,7 @@ export class NextReachable {
         return [];
       }
       if (contact === 'connected') {
-        this.#reached = id;
+        this.#standIn = id;
         return [...tried, id];
       }
       if (this.#failed.has(id)) continue;
@@ -55,7 +55,7 @@ export class NextReachable {
   }
 
   reset(): void {
-    this.#reached = undefined;
+    this.#standIn = undefined;
     this.#failed.clear();
     this.#failures = 0;
   }

@@ -24,7 +24,7 @@ export class PathProbe {
   #channel: Channel | undefined;
   #open = false;
   #next = 0;
-  #unanswered = new Set<number>();
+  #pendingProbes = new Set<number>();
 
   /** Probes are ignored until `isAuthenticated` reports that the other device is authenticated. */
   constructor(clock: Clock, isAuthenticated: () => boolean) {
@@ -55,9 +55,9 @@ export class PathProbe {
   /** Returns the share of probes without a reply, from 0 to 1, or undefined if the other device does not support probes. */
   async lossRatio(): Promise<number | undefined> {
     const awaited = new Set<number>();
-    this.#unanswered = awaited;
+    this.#pendingProbes = awaited;
     for (let sent = 0; sent < PROBE_COUNT; sent += 1) {
-      if (!this.#open || this.#unanswered !== awaited) return undefined;
+      if (!this.#open || this.#pendingProbes !== awaited) return undefined;
       this.#next = (this.#next + 1) >>> 0;
       awaited.add(this.#next);
       this.#send(ASK, this.#next);
@@ -72,7 +72,7 @@ export class PathProbe {
     const view = new DataView(frame.buffer, frame.byteOffset, frame.byteLength);
     const number = view.getUint32(1);
     if (frame[0] === ASK) this.#send(ANSWER, number);
-    else if (frame[0] === ANSWER) this.#unanswered.delete(number);
+    else if (frame[0] === ANSWER) this.#pendingProbes.delete(number);
   }
 
   #send(kind: number, number: number): void {

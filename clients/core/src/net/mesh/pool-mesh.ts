@@ -14,7 +14,7 @@ import {
 import {
   CIRCUIT_AFTER_LARGE_MS,
   CIRCUIT_AFTER_MS,
-  GIVEN_WAY_MS,
+  EVICTION_COOLDOWN_MS,
   IDLE_CONNECTION_MS,
   NEIGHBOURS_DELAY_MS,
   STRIKES_MAX,
@@ -52,7 +52,7 @@ export interface MeshComponents {
 }
 
 /** A frame of one of these types shows that the two devices are syncing, so their connection is not idle. */
-const TRAFFIC = new Set(['vector', 'records', 'early', 'loose']);
+const SYNC_FRAME_TYPES = new Set(['vector', 'records', 'early', 'loose']);
 
 export class PoolMesh {
   readonly online: OnlineDevices;
@@ -67,7 +67,7 @@ export class PoolMesh {
   readonly #circuits: PoolCircuits;
   readonly #sources: DistantSources;
   /** The last `links` frame (this device's list of connections) sent to each peer, so that only changes are sent. */
-  readonly #told = new WeakMap<Peer, string>();
+  readonly #lastSentLinks = new WeakMap<Peer, string>();
   /** For each device id, when a connection that the device still wanted was closed because of the connection limit. */
   readonly #evictedAtMs = new Map<string, number>();
   #wanted: ReadonlySet<string> = new Set();
@@ -112,7 +112,9 @@ export class PoolMesh {
       directTo: (other) => targets.get(other)?.direct.active,
       onOffer: (relay, offer) => {
         const from = toHex(offer.from);
-        const target = relay.score?.rests(relayTo(from)) ? undefined : this.#target(from);
+        const target = relay.score?.rests(relayTo(from))
+          ? undefined
+          : this.#getOrCreateTarget(from);
         target?.circuit.onOffer(relay, offer);
         return target !== undefined;
       },
@@ -182,7 +184,7 @@ export class PoolMesh {
     for (const target of [...this.targets.values()]) {
       const { id } = target;
       if (wanted.has(id)) target.neededMs = mesh.platform.clock.nowMs();
-      else if (isKnown(id) && !choice.isAvoided(id) && this.#isKept(target))
+      else if (isKnown(id) && !choice.isAvoided(id) && this.#shouldStayOpen(target))
         target.wantCircuit(undefined);
       else {
         this.#remove(target);
@@ -191,7 +193,10 @@ export class PoolMesh {
     }
     const delayMs = choice.isLarge ? CIRCUIT_AFTER_LARGE_MS : CIRCUIT_AFTER_MS;
     for (const id of wanted) {
-      const target = this.#target(id, () => sources.includes(id) || !!mesh.need(pool, id));
+      const target = this.#getOrCreateTarget(
+        id,
+        () => sources.includes(id) || !!mesh.need(pool, id),
+      );
       if (target?.direct.connectIfIdle()) changed.add(id);
       target?.wantCircuit(needed.has(id) ? delayMs : undefined);
     }
@@ -216,7 +221,8 @@ export class PoolMesh {
     const isSame =
       chosen.length === this.#chosen.size && chosen.every((id) => this.#chosen.has(id));
     const hasGotSpace = (id: string) =>
-      !this.targets.has(id) && this.#target(id, () => !!this.#components.mesh.need(this.#pool, id));
+      !this.targets.has(id) &&
+      this.#getOrCreateTarget(id, () => !!this.#components.mesh.need(this.#pool, id));
     if (!isSame || chosen.some(hasGotSpace)) this.update();
   }
 
@@ -264,7 +270,7 @@ export class PoolMesh {
       await before?.();
       const { mesh } = this.#components;
       const handle = async () => {
-        const target = this.#target(from);
+        const target = this.#getOrCreateTarget(from);
         await target?.direct.onSignal(body, back);
         if (target !== undefined) this.#removeIfIdle(target);
       };
@@ -307,8 +313,9 @@ export class PoolMesh {
     for (const peer of peers) {
       const wants = this.#chosen.has(peer.device) ? 1 : 0;
       const told = `${relays}${wants}${list}`;
-      if (this.#told.get(peer) !== told) peer.send({ type: 'links', devices, relays, wants });
-      this.#told.set(peer, told);
+      if (this.#lastSentLinks.get(peer) !== told)
+        peer.send({ type: 'links', devices, relays, wants });
+      this.#lastSentLinks.set(peer, told);
     }
   }
 
@@ -317,7 +324,7 @@ export class PoolMesh {
   }
 
   /** [MESH-6] Returns true if a connection or attempt that this device does not want should stay open anyway. */
-  #isKept(target: Target): boolean {
+  #shouldStayOpen(target: Target): boolean {
     const { id, peer, direct, circuit } = target;
     const nowMs = this.#components.mesh.platform.clock.nowMs();
     if (peer === undefined) {
@@ -348,12 +355,12 @@ export class PoolMesh {
    * Returns true if an idle connection may be closed to make room for this device's incoming one. It is false for a
    * while after the device was itself evicted: requests carry no priority, so devices would evict each other endlessly.
    */
-  #mayNeed(id: string): boolean {
+  #mayEvictFor(id: string): boolean {
     const nowMs = this.#components.mesh.platform.clock.nowMs();
-    return nowMs >= (this.#evictedAtMs.get(id) ?? -Infinity) + GIVEN_WAY_MS;
+    return nowMs >= (this.#evictedAtMs.get(id) ?? -Infinity) + EVICTION_COOLDOWN_MS;
   }
 
-  #target(id: string, isNeeded = () => this.#mayNeed(id)): Target | undefined {
+  #getOrCreateTarget(id: string, isNeeded = () => this.#mayEvictFor(id)): Target | undefined {
     const current = this.targets.get(id);
     if (current !== undefined || this.#isStopped) return current;
     const { mesh, scores, hasSpace, makeSpace } = this.#components;
@@ -410,7 +417,7 @@ export class PoolMesh {
       ...handlers,
       onFrame: (frame, via) => {
         if (frame.type === 'request' || frame.type === 'proof' || 'circuit' in frame) markNeeded();
-        else if (TRAFFIC.has(frame.type)) target.busyMs = mesh.platform.clock.nowMs();
+        else if (SYNC_FRAME_TYPES.has(frame.type)) target.busyMs = mesh.platform.clock.nowMs();
         if (!this.#onFrame(peer, frame)) handlers.onFrame(frame, via);
       },
       onBulk: (frame) => {

@@ -4,13 +4,13 @@
 import { exponentialMs } from '@rockpool/async/backoff';
 import type { Clock } from '../../base/ports.ts';
 import {
-  REST_FIRST_MS,
-  REST_MAX_MS,
-  RESTS_KEPT_MS,
   SCORES_MAX,
   STRIKE_PAUSE_MS,
   STRIKES_KEPT_MS,
   STRIKES_MAX,
+  SUSPENSION_FIRST_MS,
+  SUSPENSION_MAX_MS,
+  SUSPENSIONS_KEPT_MS,
 } from '../limits.ts';
 import type { Credibility } from './credibility.ts';
 
@@ -52,7 +52,7 @@ interface Tally {
 
 export class Scores {
   readonly #clock: Clock;
-  readonly #onRestChanged: (device: string) => void;
+  readonly #onSuspensionChanged: (device: string) => void;
   readonly #credibility: Credibility | undefined;
   /** The map's keys come from `keyOf`, and combine a device id and a role. */
   readonly #tallies = new Map<string, Tally>();
@@ -64,7 +64,7 @@ export class Scores {
   constructor(clock: Clock, onRestChanged: (device: string) => void, credibility?: Credibility) {
     this.#clock = clock;
     this.#credibility = credibility;
-    this.#onRestChanged = onRestChanged;
+    this.#onSuspensionChanged = onRestChanged;
   }
 
   of(device: string): Score {
@@ -98,17 +98,20 @@ export class Scores {
     tally.strikesMs = [...tally.strikesMs, nowMs];
     if (tally.strikesMs.length < STRIKES_MAX) return;
     tally.strikesMs = [];
-    const restMs = exponentialMs({ firstMs: REST_FIRST_MS, maxMs: REST_MAX_MS }, tally.rests++);
+    const restMs = exponentialMs(
+      { firstMs: SUSPENSION_FIRST_MS, maxMs: SUSPENSION_MAX_MS },
+      tally.rests++,
+    );
     tally.cancelRest = this.#clock.after(restMs, () => this.#endRest(device, role));
     // The callback is deferred, because the caller may be in the middle of using the device's connection.
-    this.#clock.after(0, () => this.#onRestChanged(device));
+    this.#clock.after(0, () => this.#onSuspensionChanged(device));
   }
 
   #count(device: string, what: 'keep' | 'break'): void {
     const wasSilent = this.#credibility?.isSilent(device);
     this.#credibility?.[what](device);
     if (wasSilent !== this.#credibility?.isSilent(device))
-      this.#clock.after(0, () => this.#onRestChanged(device));
+      this.#clock.after(0, () => this.#onSuspensionChanged(device));
   }
 
   #endRest(device: string, role: Role): void {
@@ -116,13 +119,13 @@ export class Scores {
     if (tally?.cancelRest === undefined) return;
     tally.cancelRest();
     tally.cancelRest = undefined;
-    this.#onRestChanged(device);
+    this.#onSuspensionChanged(device);
   }
 
   #forgetOld(tally: Tally): void {
     const nowMs = this.#clock.nowMs();
     tally.strikesMs = tally.strikesMs.filter((ms) => nowMs - ms < STRIKES_KEPT_MS);
-    if (nowMs - tally.lastStrikeMs > RESTS_KEPT_MS) tally.rests = 0;
+    if (nowMs - tally.lastStrikeMs > SUSPENSIONS_KEPT_MS) tally.rests = 0;
   }
 
   #tallyOf(device: string, role: Role): Tally {

@@ -7,7 +7,7 @@ import { relayTo } from './scores.ts';
 
 const SUSPICION_MS = 30_000;
 
-export class Suspects {
+export class SuspectedRelays {
   readonly #clock: Clock;
   readonly #device: string;
   #suspects: readonly { readonly relay: Peer; readonly sinceMs: number }[] = [];

@@ -6,9 +6,9 @@ import { loadDeviceSettings, saveDeviceSettings } from '../../base/store/device-
 import type { RowWriter } from '../../base/store/row-writer.ts';
 import type { Text } from '../../base/text/wording.ts';
 import { say } from '../texts.ts';
-import { Relays, type RelaysDeps } from './relays.ts';
+import { TurnServers, type TurnServersDeps } from './relays.ts';
 
-export interface PathChoiceDeps extends Omit<RelaysDeps, 'isUsable' | 'onRelays'> {
+export interface PathChoiceDeps extends Omit<TurnServersDeps, 'isUsable' | 'onRelays'> {
   readonly peers: PeerConnectionPort;
   readonly store: StorePort;
   readonly writer: RowWriter;
@@ -21,12 +21,12 @@ export interface PathChoiceDeps extends Omit<RelaysDeps, 'isUsable' | 'onRelays'
 
 export class PathChoice {
   readonly #deps: PathChoiceDeps;
-  readonly #relays: Relays;
+  readonly #relays: TurnServers;
   #hidesAddress = false;
 
   constructor(deps: PathChoiceDeps) {
     this.#deps = deps;
-    this.#relays = new Relays({
+    this.#relays = new TurnServers({
       ...deps,
       nowMs: () => deps.nowMs(),
       ask: (frame) => deps.ask(frame),

@@ -10,7 +10,7 @@ import type { NodeRequest } from '../session/node-request.ts';
 const RENEW_AFTER_SHARE = 0.75;
 const RETRY_MS = 60_000;
 
-export interface RelaysDeps {
+export interface TurnServersDeps {
   readonly scope: Pick<Scope, 'after' | 'isClosed'>;
   /** Returns the current time by the servers' clock. */
   nowMs(): number;
@@ -20,13 +20,13 @@ export interface RelaysDeps {
   onRelays(change: 'first' | 'renewed'): void;
 }
 
-export class Relays {
-  readonly #deps: RelaysDeps;
+export class TurnServers {
+  readonly #deps: TurnServersDeps;
   #answer: { readonly turn: TurnServer | undefined; readonly renewAtMs: number } | undefined;
   #asking: Promise<void> | undefined;
   #cancelTimer: () => void = () => {};
 
-  constructor(deps: RelaysDeps) {
+  constructor(deps: TurnServersDeps) {
     this.#deps = deps;
   }
 

@@ -7,7 +7,7 @@ import type { Random } from '../../base/ports.ts';
 import type { NodeStatuses } from './node-status.ts';
 
 /** Repeating a request does not help after these errors, because a chain or the recipient's state must change first. */
-const FINAL: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
+const NON_RETRYABLE_CODES: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
   'CHAIN_CONFLICT',
   'CHAIN_STALE',
   'CHAIN_GRACE',
@@ -21,7 +21,7 @@ export type NextTry = 'none' | 'here' | 'elsewhere';
  * load, or a rate limit.
  */
 export function isTransient(code: ErrorCode): boolean {
-  return ERRORS[code].retry !== 'never' && !FINAL.has(code);
+  return ERRORS[code].retry !== 'never' && !NON_RETRYABLE_CODES.has(code);
 }
 
 /** `others` are the running nodes except the node that refused the request. */

@@ -66,7 +66,7 @@ export class NodeConnection {
   #isCheckingSilence = false;
   #next = 1;
   #framesReceived = 0;
-  #heardMs = Number.POSITIVE_INFINITY;
+  #lastFrameMs = Number.POSITIVE_INFINITY;
   /** True while the heartbeat is slowed down, so that the next ping comes more than HEARTBEAT_MS after the last frame. */
   #isHeartbeatSlow = false;
   #ended = false;
@@ -101,10 +101,10 @@ export class NodeConnection {
    */
   get hasSlept(): boolean {
     if (this.#endListeners.size > 0) return false;
-    return this.#clock.nowMs() - this.#heardMs > this.#pauseMs + HEARTBEAT_SILENCE_MS;
+    return this.#clock.nowMs() - this.#lastFrameMs > this.#pingIntervalMs + HEARTBEAT_SILENCE_MS;
   }
 
-  get #pauseMs(): number {
+  get #pingIntervalMs(): number {
     return this.#isHeartbeatSlow ? RESTING_HEARTBEAT_MS : HEARTBEAT_MS;
   }
 
@@ -112,7 +112,7 @@ export class NodeConnection {
   endRest(): void {
     if (!this.#isHeartbeatSlow || this.#ended) return;
     this.#isHeartbeatSlow = false;
-    this.#pingAfter(Math.max(0, this.#heardMs + HEARTBEAT_MS - this.#clock.nowMs()));
+    this.#pingAfter(Math.max(0, this.#lastFrameMs + HEARTBEAT_MS - this.#clock.nowMs()));
   }
 
   /** Calls `run` when the socket ends, or at once if it has ended. The returned function unsubscribes. */
@@ -223,9 +223,9 @@ export class NodeConnection {
 
   /** Sends a ping after a pause of silence, and closes the socket if no reply arrives. */
   #heartbeat(): void {
-    this.#heardMs = this.#clock.nowMs();
+    this.#lastFrameMs = this.#clock.nowMs();
     this.#isHeartbeatSlow = this.#endListeners.size === 0 && this.#events.mayRest?.() === true;
-    this.#pingAfter(this.#pauseMs);
+    this.#pingAfter(this.#pingIntervalMs);
   }
 
   #pingAfter(delayMs: number): void {

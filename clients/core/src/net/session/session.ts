@@ -93,7 +93,7 @@ export class Session {
   #suspectNode: string | undefined;
   #lastHello: ServerHello | undefined;
   #attempt = 0;
-  #usedMs = 0;
+  #lastActivityMs = 0;
   #stopped = false;
   #isErrorShown = false;
   /** Why this device cannot go online however often it retries: it has reached a different cluster, or is refused. */
@@ -101,7 +101,7 @@ export class Session {
   /** The error is set while no running node speaks this client's protocol version. */
   #versionError: ActionError | undefined;
   /** The names of the nodes whose hello had a different protocol version. */
-  readonly #ofOtherVersion = new Set<string>();
+  readonly #incompatibleNodes = new Set<string>();
   #cancelRetry: () => void = () => {};
   #cancelRecoveryTimer: () => void = () => {};
   readonly #waiters = new Set<Waiter>();
@@ -257,14 +257,14 @@ export class Session {
    * died during the slow heartbeat must be noticed at once.
    */
   endRest(): void {
-    this.#usedMs = this.#platform.clock.nowMs();
+    this.#lastActivityMs = this.#platform.clock.nowMs();
     this.#connection?.endRest();
   }
 
   /** Agents, which do not set `poolsSleep`, never slow their heartbeat, because other devices rely on reaching them. */
-  get #mayRest(): boolean {
+  get #maySlowHeartbeat(): boolean {
     const { clock, poolsSleep } = this.#platform;
-    const isUnused = clock.nowMs() > this.#usedMs + RESTING_AFTER_MS;
+    const isUnused = clock.nowMs() > this.#lastActivityMs + RESTING_AFTER_MS;
     return poolsSleep === true && this.#isAuthenticated && isUnused;
   }
 
@@ -290,13 +290,13 @@ export class Session {
   #open(path: string): void {
     if (this.#stopped) return;
     const { sockets, clock } = this.#platform;
-    this.#usedMs = clock.nowMs();
+    this.#lastActivityMs = clock.nowMs();
     const events: NodeConnectionEvents = {
       onHello: (hello) => void this.#onHello(connection, hello),
       onOtherVersion: (version, hello) => this.#onOtherVersion(version, hello),
       onPush: (frame) => this.#onPush(connection, frame),
       onEnd: (code) => this.#onEnd(connection, code),
-      mayRest: () => this.#mayRest,
+      mayRest: () => this.#maySlowHeartbeat,
     };
     const helloMs = this.#attempt < SILENT_ATTEMPTS_MAX ? HELLO_TIMEOUT_MS : SLOW_HELLO_TIMEOUT_MS;
     const connection = new NodeConnection(sockets, clock, path, events, helloMs);
@@ -308,7 +308,7 @@ export class Session {
   /** Nodes are upgraded one by one, so a version error is reported only after the other nodes have been tried. */
   #onOtherVersion(version: number, hello: ServerHello | undefined): void {
     if (hello !== undefined) {
-      this.#ofOtherVersion.add(hello.name);
+      this.#incompatibleNodes.add(hello.name);
       this.#updateNodes(hello.nodes);
     }
     const hasUntried = hello !== undefined && this.#otherNodes().length > 0;
@@ -316,7 +316,7 @@ export class Session {
     const code = version > WIRE_VERSION ? 'CLIENT_OUTDATED' : 'SERVERS_OUTDATED';
     if (this.#versionError?.code !== code) this.#versionError = failed(code).error;
     // All nodes are tried again, because any node may be the next to be upgraded.
-    if (!hasUntried) this.#ofOtherVersion.clear();
+    if (!hasUntried) this.#incompatibleNodes.clear();
     for (const waiter of [...this.#waiters]) waiter.settle(undefined);
   }
 
@@ -324,7 +324,7 @@ export class Session {
     this.#connection = connection;
     const device = this.#deps.device();
     this.#versionError = undefined;
-    this.#ofOtherVersion.clear();
+    this.#incompatibleNodes.clear();
     if (device !== undefined && !equalBytes(device.realm, hello.realm)) {
       this.#refused = 'cluster';
       connection.close();
@@ -430,7 +430,7 @@ export class Session {
 
   #otherNodes(than?: NodeConnection): NodeStatuses {
     const others = otherNodes(this.#nodes, than?.hello?.name);
-    return others.filter(({ name }) => !this.#ofOtherVersion.has(name));
+    return others.filter(({ name }) => !this.#incompatibleNodes.has(name));
   }
 
   #reportSuspect(answering: string): void {

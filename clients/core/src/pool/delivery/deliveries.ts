@@ -63,12 +63,12 @@ export class Deliveries {
   readonly #deps: DeliveriesDeps;
   /** The claims, by log key and then by recipient number. */
   readonly #lengths = new Map<string, Map<number, Claim>>();
-  readonly #listeners = new Map<Peer, PeerDeliveryState>();
+  readonly #peerStates = new Map<Peer, PeerDeliveryState>();
   readonly #unsaved = new Set<string>();
   /** The logs that have unsent updates, or whose route to the author may have changed. */
   readonly #due = new Set<string>();
   /** The logs whose claims go to all neighbours, because a claim came from a device that had no route to the author. */
-  readonly #spreading = new Set<string>();
+  readonly #floodedLogs = new Set<string>();
   /** For each log key, how often its claims have changed since the pool was opened. */
   readonly #changes = new Map<string, number>();
   #cancelTimer: (() => void) | undefined;
@@ -103,11 +103,11 @@ export class Deliveries {
   }
 
   addPeer(peer: Peer): void {
-    this.#listeners.set(peer, { told: new Map(), stored: new Map() });
+    this.#peerStates.set(peer, { told: new Map(), stored: new Map() });
   }
 
   removePeer(peer: Peer): void {
-    if (this.#listeners.delete(peer)) this.onPathsChanged();
+    if (this.#peerStates.delete(peer)) this.onPathsChanged();
   }
 
   /**
@@ -127,7 +127,7 @@ export class Deliveries {
     if (this.#deps.recipients.all().size === 0) return;
     const recipient = this.#deps.recipients.ofDevice(holder);
     if (recipient === undefined || !this.#deps.recipients.all().has(recipient)) return;
-    const listener = [...this.#listeners].find(([peer]) => peer.device === holder)?.[1];
+    const listener = [...this.#peerStates].find(([peer]) => peer.device === holder)?.[1];
     for (const [logKey, length] of lengths) {
       this.#applyClaims(logKey, [[recipient, length]]);
       if (listener === undefined || !this.knows(logKey)) continue;
@@ -141,11 +141,11 @@ export class Deliveries {
     for (const [device, incarnation, claims] of logs) {
       const logKey = logKeyOf(device, incarnation);
       const isNew = this.#applyClaims(logKey, claims, from.device);
-      if (isNew && !this.#isOnWay(from, logKey)) this.#spreading.add(logKey);
+      if (isNew && !this.#isTowardsAuthor(from, logKey)) this.#floodedLogs.add(logKey);
     }
   }
 
-  #isOnWay(from: Peer, logKey: string): boolean {
+  #isTowardsAuthor(from: Peer, logKey: string): boolean {
     const { device, authorDevices } = this.#deps;
     return authorDevices(logKey).some((target) => isCloser(device, from.device, target));
   }
@@ -177,22 +177,22 @@ export class Deliveries {
   #flushSoon(): void {
     this.#cancelTimer ??= this.#deps.platform.clock.after(DELIVERY_DELAY_MS, () => {
       this.save();
-      this.#tellDue();
+      this.#sendDueClaims();
     });
   }
 
-  #tellDue(): void {
-    const neighbours = [...this.#listeners.keys()].map(({ device }) => device);
+  #sendDueClaims(): void {
+    const neighbours = [...this.#peerStates.keys()].map(({ device }) => device);
     const routes = [...this.#due].map((key) => ({ key, to: this.#routeOf(key, neighbours) }));
     const unsent = new Set<string>();
-    for (const [peer, listener] of this.#listeners) {
+    for (const [peer, listener] of this.#peerStates) {
       const due = routes.filter(({ to }) => to.includes(peer.device));
       const keys = due.map(({ key }) => key);
       for (const key of this.#sendClaims(peer, listener, keys)) unsent.add(key);
     }
     for (const { key } of routes.filter(({ key }) => !unsent.has(key))) {
       this.#due.delete(key);
-      this.#spreading.delete(key);
+      this.#floodedLogs.delete(key);
     }
     if (unsent.size > 0) this.#flushSoon();
   }
@@ -201,7 +201,7 @@ export class Deliveries {
   #routeOf(logKey: string, neighbours: readonly string[]): readonly string[] {
     const { device, authorDevices } = this.#deps;
     const targets = authorDevices(logKey);
-    if (targets.length === 0 || this.#spreading.has(logKey)) return neighbours;
+    if (targets.length === 0 || this.#floodedLogs.has(logKey)) return neighbours;
     const others = targets.filter((target) => target !== device);
     return nextHops(device, neighbours, others) ?? neighbours;
   }

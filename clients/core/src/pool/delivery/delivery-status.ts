@@ -1,6 +1,6 @@
 // Derives the delivery status of the user's own messages. The status claims only what the pool's view proves.
 
-import { recordPlace } from '../../records/logs/entry-id.ts';
+import { positionOfEntry } from '../../records/logs/entry-id.ts';
 import type { FileEntry, Id, TextEntry } from '../../view/entries.ts';
 import type { PoolMailbox } from '../../view/mailbox.ts';
 import type { PoolView } from '../../view/pool.ts';
@@ -41,7 +41,7 @@ type Pool = Pick<
   PoolView,
   'id' | 'members' | 'delivery' | 'mailbox' | 'unpushed' | 'backup' | 'mailEndedMs'
 >;
-type Reach = Pick<DeliveryStatus, 'reached' | 'awaited' | 'copies'> & {
+type DeliveryProgress = Pick<DeliveryStatus, 'reached' | 'awaited' | 'copies'> & {
   readonly isDelivered: boolean;
   /** The number of recipients. */
   readonly all: number;
@@ -94,14 +94,14 @@ function mayBeRestored(
 }
 
 /** Returns who has the message's record: a text with its newest edit, or a file's message without the content. */
-function recordReach(entry: Message, { id, members, delivery = [] }: Pool): Reach {
+function recordReach(entry: Message, { id, members, delivery = [] }: Pool): DeliveryProgress {
   const copies = entry.heldByOthers;
   if (entry.whisperTo !== undefined) {
     const to = [entry.whisperTo.userId];
     const [reached, awaited] = copies > 0 ? [to, []] : [[], to];
     return { reached, awaited, copies, all: 1, isDelivered: copies > 0 };
   }
-  const [logKey, seq] = recordPlace(entry.id);
+  const [logKey, seq] = positionOfEntry(entry.id);
   // A newcomer from whom the message is hidden stores only its header, and is not a recipient.
   const recipients = delivery.filter(({ hiddenBeforeMs = 0 }) => entry.timeMs >= hiddenBeforeMs);
   const [holding, lacking]: [Id[], Id[]] = [[], []];
@@ -122,7 +122,11 @@ function recordReach(entry: Message, { id, members, delivery = [] }: Pool): Reac
 }
 
 /** Returns who has both a file's message and its content. `card` says who has the message. */
-function contentReach({ transfer }: FileEntry, { members }: Pool, card: Reach): Reach {
+function contentReach(
+  { transfer }: FileEntry,
+  { members }: Pool,
+  card: DeliveryProgress,
+): DeliveryProgress {
   const { holders = [], delivery } = transfer;
   const hasContent = (id: Id) =>
     holders.includes(id) ||
@@ -151,6 +155,6 @@ function isInBackup(entry: Message, { backup }: Pool): boolean {
 }
 
 function hasRecord(logs: PoolMailbox['uploaded'] | undefined, entry: Message): boolean {
-  const [logKey, seq] = recordPlace((entry.kind === 'text' && entry.editId) || entry.id);
+  const [logKey, seq] = positionOfEntry((entry.kind === 'text' && entry.editId) || entry.id);
   return has(logs?.[logKey] ?? [], seq);
 }

@@ -219,7 +219,7 @@ export class RecordHolders {
     const isSame = ([device, before]: [string, string | undefined]) =>
       this.counted(device) === before;
     if ([...this.#inUse].every(isSame)) return false;
-    this.#countAnew();
+    this.#recountCopies();
     return true;
   }
 
@@ -229,7 +229,7 @@ export class RecordHolders {
    */
   forget(device: string): void {
     this.#dropVector(device);
-    this.#countAnew();
+    this.#recountCopies();
     this.save();
   }
 
@@ -239,7 +239,7 @@ export class RecordHolders {
     this.#vectors.delete(device);
   }
 
-  #countAnew(): void {
+  #recountCopies(): void {
     this.#inUse.clear();
     this.#copies.clear();
     for (const [device, { indexOf, lengths }] of this.#vectors) {

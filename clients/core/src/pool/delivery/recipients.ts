@@ -7,7 +7,7 @@ import { countBefore } from '../../base/sorted-index.ts';
 import { accountHistory } from '../../identity/chains/account-history.ts';
 import type { Chains } from '../../identity/chains/chains.ts';
 import { deviceOf } from '../../records/logs/device-log.ts';
-import { recordPlace } from '../../records/logs/entry-id.ts';
+import { positionOfEntry } from '../../records/logs/entry-id.ts';
 import type { Entry } from '../../view/entries.ts';
 import type { Delivery, MemberView } from '../../view/pool.ts';
 import { DELIVERY_ENTRIES_MAX } from '../limits.ts';
@@ -34,7 +34,7 @@ export class Recipients {
     const { seq, ref, members } = this.#members.state;
     if (this.#numbers?.seq !== seq) {
       const numbers = this.#members.isOwn
-        ? [...new Set(this.#arrivals(ref)?.values())].slice(-DELIVERY_RECIPIENTS_MAX)
+        ? [...new Set(this.#deviceNumbers(ref)?.values())].slice(-DELIVERY_RECIPIENTS_MAX)
         : members.map(({ joinedSeq }) => joinedSeq);
       this.#numbers = {
         seq,
@@ -48,7 +48,9 @@ export class Recipients {
   ofDevice(device: string): number | undefined {
     const user = this.#members.device(device)?.user;
     if (user === undefined) return undefined;
-    return this.#members.isOwn ? this.#arrivals(user)?.get(device) : this.ofUser(toHex(user[1]));
+    return this.#members.isOwn
+      ? this.#deviceNumbers(user)?.get(device)
+      : this.ofUser(toHex(user[1]));
   }
 
   /**
@@ -106,7 +108,7 @@ export class Recipients {
     return this.#members.all().get(user)?.entry.joinedSeq;
   }
 
-  #arrivals(user: Ref): ReadonlyMap<string, number> | undefined {
+  #deviceNumbers(user: Ref): ReadonlyMap<string, number> | undefined {
     const chain = this.#chains.user(user);
     return chain && accountHistory(chain).arrivedSeq;
   }
@@ -118,7 +120,7 @@ function ownMessages(entries: readonly Entry[]): ReadonlyMap<string, readonly nu
   for (const entry of entries.slice(-DELIVERY_ENTRIES_MAX).reverse()) {
     // Whispers are skipped, because a whisper has only one recipient and its own entry shows the delivery.
     if (!entry.mine || !isTextOrFile(entry) || entry.whisperTo !== undefined) continue;
-    const [logKey, seq] = recordPlace(entry.id);
+    const [logKey, seq] = positionOfEntry(entry.id);
     const seqs = byLog.get(logKey) ?? [];
     seqs.push(seq);
     byLog.set(logKey, seqs);

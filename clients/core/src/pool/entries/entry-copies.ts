@@ -1,7 +1,7 @@
 // Counts for each entry how many other devices store it, which the clients show as its delivery status.
 
 import type { LogLength, Position } from '../../records/logs/device-log.ts';
-import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
+import { entryId, positionOfEntry } from '../../records/logs/entry-id.ts';
 import type { PoolLogs } from '../../records/logs/pool-logs.ts';
 import type { Entry, Id } from '../../view/entries.ts';
 import type { RecordHolders } from '../delivery/holders.ts';
@@ -92,7 +92,7 @@ export class EntryCopies {
   };
 
   #copiesOf(entry: Entry): number {
-    const position = recordPlace(entry.id);
+    const position = positionOfEntry(entry.id);
     const to = entry.mine && isTextOrFile(entry) ? entry.whisperTo?.userId : undefined;
     if (to !== undefined) return this.#deps.privateMessages()?.copiesOf(position, to) ?? 0;
     const written = this.#deps.aggregations().writtenOf(entry.id);

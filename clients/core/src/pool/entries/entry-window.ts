@@ -4,7 +4,7 @@
 
 import { RECORDS_PER_READ, RECORDS_PER_SHORT_READ } from '../../records/limits.ts';
 import type { DeviceLog, StoredRecord } from '../../records/logs/device-log.ts';
-import { recordPlace } from '../../records/logs/entry-id.ts';
+import { positionOfEntry } from '../../records/logs/entry-id.ts';
 import {
   compareKeys,
   keyOf,
@@ -22,7 +22,7 @@ import {
 import { EarlierEntries } from './earlier-entries.ts';
 
 /** Messages are dropped only once the window has grown by this fraction of its size, so that the total work is linear. */
-const SLACK = 1 / 20;
+const OVERSIZE_FRACTION = 1 / 20;
 const AFTER_ALL: TimelineKey = { ms: Number.POSITIVE_INFINITY, counter: 0, device: '', seq: 0 };
 
 export interface EntryWindowDeps {
@@ -45,7 +45,7 @@ export interface EntryWindowDeps {
 }
 
 /** Describes the older part of a log, whose messages may not be in memory. */
-interface OlderPart {
+interface UnloadedLogPart {
   readonly logKey: string;
   readonly length: number;
   /** No message in this part is newer than this key, unless its author's clock went back. */
@@ -57,12 +57,12 @@ export class EntryWindow {
   readonly earlier = new EarlierEntries(this.timeline, () => this.#onJumped());
   isReading = false;
   readonly #deps: EntryWindowDeps;
-  readonly #older = new Map<string, OlderPart>();
+  readonly #older = new Map<string, UnloadedLogPart>();
   /**
    * The newest of the logs' unloaded parts, which is read next. Entries in memory that are older than its newest record
    * are not shown, because messages between them may still be missing.
    */
-  #next: OlderPart | undefined;
+  #next: UnloadedLogPart | undefined;
   /** The entries that have arrived since the view was last published. */
   #arrived: TimelineItem[] = [];
   #shownSize: number | undefined;
@@ -91,7 +91,7 @@ export class EntryWindow {
     }
     this.#findNext();
     const first = Math.min(INITIAL_RECORDS, this.#size);
-    for (let reads = 0; reads < INITIAL_READS_MAX && this.#lacks(first); reads++) {
+    for (let reads = 0; reads < INITIAL_READS_MAX && this.#hasFewerThan(first); reads++) {
       await this.#readNext();
     }
     this.#state = 'open';
@@ -163,7 +163,7 @@ export class EntryWindow {
   }
 
   showOlder(): void {
-    if (!this.hasOlder || this.#lacks(this.#size)) return;
+    if (!this.hasOlder || this.#hasFewerThan(this.#size)) return;
     // A small window only doubles, because reading a full `size` of entries keeps the page busy for many seconds.
     this.#shownSize = this.#size + Math.min(this.#size, this.#deps.size);
     this.fill();
@@ -184,14 +184,14 @@ export class EntryWindow {
 
   /** Starts reading older entries if the view is not full. */
   fill(): void {
-    if (this.#state !== 'open' || this.isReading || !this.#lacks(this.#size)) return;
+    if (this.#state !== 'open' || this.isReading || !this.#hasFewerThan(this.#size)) return;
     this.isReading = true;
     this.#filled = this.#fill();
   }
 
   async #fill(): Promise<void> {
     try {
-      while (this.#state === 'open' && this.#lacks(this.#size)) await this.#readNext();
+      while (this.#state === 'open' && this.#hasFewerThan(this.#size)) await this.#readNext();
     } catch (cause) {
       this.#older.clear();
       this.#next = undefined;
@@ -206,7 +206,7 @@ export class EntryWindow {
     return this.#next === undefined ? timeline.length : timeline.countFrom(this.#next.newest);
   }
 
-  #lacks(count: number): boolean {
+  #hasFewerThan(count: number): boolean {
     return this.#next !== undefined && this.#gaplessCount < count;
   }
 
@@ -235,12 +235,16 @@ export class EntryWindow {
 
   #dropOldest(): void {
     const { timeline } = this;
-    if (timeline.length <= Math.max(this.#lengthAfterDrop, this.#size) + this.#size * SLACK) return;
+    if (
+      timeline.length <=
+      Math.max(this.#lengthAfterDrop, this.#size) + this.#size * OVERSIZE_FRACTION
+    )
+      return;
     const isDropped = (entry: Entry) =>
       isDroppable(entry) && !this.#deps.isKept(entry) && !this.earlier.keeps(entry);
     for (const { key, entry } of timeline.removeOldest(timeline.length - this.#size, isDropped)) {
       this.#deps.onDropped(entry.id);
-      const [logKey, seq] = recordPlace(entry.id);
+      const [logKey, seq] = positionOfEntry(entry.id);
       const older = this.#older.get(logKey);
       const isCovered = older !== undefined && seq < older.length;
       const newest = isCovered && compareKeys(older.newest, key) > 0 ? older.newest : key;
@@ -251,7 +255,7 @@ export class EntryWindow {
   }
 
   #findNext(): void {
-    let next: OlderPart | undefined;
+    let next: UnloadedLogPart | undefined;
     for (const older of this.#older.values()) {
       if (next === undefined || compareKeys(older.newest, next.newest) > 0) next = older;
     }

@@ -4,7 +4,7 @@
 import type { KeptOffer, Standing } from '../../blocks/files/keepers.ts';
 import { isKeeper, mostNeeded, standingOf } from '../../blocks/files/keepers.ts';
 import { deviceOf } from '../../records/logs/device-log.ts';
-import { recordPlace } from '../../records/logs/entry-id.ts';
+import { positionOfEntry } from '../../records/logs/entry-id.ts';
 import type { OpenPool } from '../open-pool.ts';
 
 export class FileKeepers {
@@ -19,9 +19,9 @@ export class FileKeepers {
   standing(fileId: string): Standing {
     const standings = this.#offersOf(fileId).map(({ openPool, entryId }) => {
       const holders = holdersOf(openPool, entryId, fileId).map((device) =>
-        firstId(openPool, device),
+        originalDeviceId(openPool, device),
       );
-      return standingOf(this.#kept(openPool, entryId, fileId), holders);
+      return standingOf(this.#keptOfferOf(openPool, entryId, fileId), holders);
     });
     return mostNeeded(standings);
   }
@@ -41,7 +41,7 @@ export class FileKeepers {
       // A device that has long been unheard of keeps its rank, because all devices must agree on the order. But it is
       // skipped here, so that another device stores the file in its place.
       isKeeper(
-        this.#kept(openPool, entryId, fileId),
+        this.#keptOfferOf(openPool, entryId, fileId),
         (device) =>
           !!openPool.entries.holders.counted(device) && mayHave(openPool, entryId, device),
       ),
@@ -54,11 +54,11 @@ export class FileKeepers {
     );
   }
 
-  #kept(openPool: OpenPool, entryId: string, fileId: string): KeptOffer {
+  #keptOfferOf(openPool: OpenPool, entryId: string, fileId: string): KeptOffer {
     const candidates = this.#candidates.get(openPool) ?? candidatesIn(openPool);
     this.#candidates.set(openPool, candidates);
-    const author = firstId(openPool, deviceOf(recordPlace(entryId)[0]));
-    return { fileId, author, self: firstId(openPool, openPool.deviceId), candidates };
+    const author = originalDeviceId(openPool, deviceOf(positionOfEntry(entryId)[0]));
+    return { fileId, author, self: originalDeviceId(openPool, openPool.deviceId), candidates };
   }
 }
 
@@ -85,7 +85,7 @@ function candidatesIn(openPool: OpenPool): ReadonlySet<string> {
     device === deviceId
       ? !members.isTemporary(self.device)
       : members.deviceInUse(device, nowMs) === device;
-  return new Set(devices.filter(isCandidate).map((device) => firstId(openPool, device)));
+  return new Set(devices.filter(isCandidate).map((device) => originalDeviceId(openPool, device)));
 }
 
 function mayHave({ files, authors, keeping }: OpenPool, entryId: string, device: string): boolean {
@@ -95,7 +95,7 @@ function mayHave({ files, authors, keeping }: OpenPool, entryId: string, device:
   return user === whispered.from || user === whispered.to;
 }
 
-function firstId(openPool: OpenPool, device: string): string {
+function originalDeviceId(openPool: OpenPool, device: string): string {
   const former = openPool.members.formerOf(device);
-  return former === undefined ? device : firstId(openPool, former);
+  return former === undefined ? device : originalDeviceId(openPool, former);
 }

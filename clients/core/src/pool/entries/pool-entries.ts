@@ -10,7 +10,7 @@ import type { Swarm } from '../../blocks/files/swarm.ts';
 import type { Account } from '../../identity/account.ts';
 import type { PoolChain } from '../../identity/chains/stored-chain.ts';
 import { logKeyOf, type StoredRecord } from '../../records/logs/device-log.ts';
-import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
+import { entryId, positionOfEntry } from '../../records/logs/entry-id.ts';
 import type { PoolLogs } from '../../records/logs/pool-logs.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import {
@@ -109,7 +109,7 @@ export class PoolEntries {
       startMs: () => deps.keeping.startMs,
       // A loose message, stored beyond a gap in its log, stays in memory, because the window reloads only up to a gap.
       isKept: (entry) =>
-        this.aggregations.isKept(entry) || logs().looseAt(recordPlace(entry.id)) !== undefined,
+        this.aggregations.isKept(entry) || logs().looseAt(positionOfEntry(entry.id)) !== undefined,
       onDropped: (id) => this.#forget(id),
       changed: deps.changed,
       failed: deps.failed,
@@ -397,7 +397,7 @@ export class PoolEntries {
     const ids = this.#timeline.items().map(({ entry }) => entry.id);
     this.#remove(
       ids.filter((id) => {
-        const [key, seq] = recordPlace(id);
+        const [key, seq] = positionOfEntry(id);
         return key === logKey && seq >= length;
       }),
     );

@@ -11,7 +11,7 @@ import type { Written } from '../rules/rules.ts';
 import { type TransferPeople, transferView } from './transfer-view.ts';
 
 /** The sender and the recipient of a whisper, as user ids in hex. */
-export interface Whispered {
+export interface WhisperParties {
   readonly from: string;
   readonly to: string;
 }
@@ -21,7 +21,7 @@ export interface FileOfEntry {
   readonly size: number;
   /** If true, the file is downloaded without a request, provided that it is small. */
   readonly isAutomatic: boolean;
-  readonly whispered?: Whispered | undefined;
+  readonly whispered?: WhisperParties | undefined;
   readonly timeMs?: number;
   readonly written?: Written;
 }
@@ -66,7 +66,7 @@ export class PoolFiles {
   readonly #byId = new Map<string, OfferedFile>();
   readonly #byEntry = new Map<string, OfferedFile>();
   /** The sender and recipient of each whispered file, by entry id. */
-  readonly #whispered = new Map<string, Whispered>();
+  readonly #whispered = new Map<string, WhisperParties>();
   /** When each offer was written, by entry id. */
   readonly #written = new Map<string, Written>();
   /** The offers that features make without showing them, by entry id. */
@@ -104,7 +104,7 @@ export class PoolFiles {
   }
 
   /** [FILE-9] Returns the audiences (groups of devices) with which a file is exchanged. */
-  audiences(whispered: Whispered | undefined): readonly string[] {
+  audiences(whispered: WhisperParties | undefined): readonly string[] {
     const { pool, self } = this.#deps;
     if (whispered === undefined) return [pool];
     const users = whispered.from === self ? [self, whispered.to] : [whispered.from];
@@ -157,7 +157,7 @@ export class PoolFiles {
 
   /** Returns the authors (hex user ids) of whispered files that this device waits for. Nobody else can serve those files. */
   awaitedAuthors(): ReadonlySet<string> {
-    const isAwaited = ([entryId]: [string, Whispered]) => {
+    const isAwaited = ([entryId]: [string, WhisperParties]) => {
       const file = this.#deps.swarm.file(this.#byEntry.get(entryId)?.id ?? '');
       return file?.wanted === true && !file.complete;
     };
@@ -240,7 +240,7 @@ export class PoolFiles {
    * Deletes a file's content after an entry that offered the file was deleted, unless another entry or pool still
    * offers the file.
    */
-  async withdraw(id: string, whispered: Whispered | undefined): Promise<void> {
+  async withdraw(id: string, whispered: WhisperParties | undefined): Promise<void> {
     const { swarm, pool } = this.#deps;
     const offering = swarm.runningOffer(id);
     // If the file is being sent again right now, the deletion is retried afterwards. Awaiting the send could deadlock,
@@ -297,7 +297,7 @@ export class PoolFiles {
     }
   }
 
-  #transfer(file: OfferedFile, whispered?: Whispered): FileEntry['transfer'] {
+  #transfer(file: OfferedFile, whispered?: WhisperParties): FileEntry['transfer'] {
     const { swarm, pool, self } = this.#deps;
     const { id, size } = file;
     const isAutomatic = this.#downloadsAutomatically(file);

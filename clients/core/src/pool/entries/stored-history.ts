@@ -7,7 +7,7 @@ import type { Bytes } from '@rockpool/protocol';
 import type { Scope } from '../../base/scope.ts';
 import type { Swarm } from '../../blocks/files/swarm.ts';
 import type { PoolLogs } from '../../records/logs/pool-logs.ts';
-import { type PlacedOffer, tagOfRoot } from '../../records/logs/record-index.ts';
+import { type FileOfferPosition, tagOfRoot } from '../../records/logs/record-index.ts';
 import type { EntryWindow } from './entry-window.ts';
 
 export interface StoredHistoryDeps {
@@ -75,14 +75,14 @@ export class StoredHistory {
   }
 
   /** Marks an offer as not settled, because its download must continue at the next start, however old the offer is. */
-  unsettle(offer: PlacedOffer): void {
+  unsettle(offer: FileOfferPosition): void {
     const { logs, onFailed } = this.#deps;
     if (this.hasSettled && !logs.isSecond(offer.position[0]))
       logs.reader.settle([offer], false).catch(onFailed);
   }
 
   /** [FILE-26] Marks offers as settled: they stay in memory in this run, and are skipped at the next start. */
-  settle(offers: readonly PlacedOffer[]): Promise<void> {
+  settle(offers: readonly FileOfferPosition[]): Promise<void> {
     if (!this.hasSettled) this.#settled = 'read';
     this.hasSettled = true;
     return this.#deps.logs.reader.settle(offers, true);

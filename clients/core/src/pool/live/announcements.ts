@@ -47,7 +47,7 @@ export class Announcements {
   readonly #own = new Map<string, OwnAnnouncement>();
   readonly #limit: MinuteLimit;
   readonly #forged: MinuteLimit;
-  readonly #checks = new WeakMap<LivePeer, number>();
+  readonly #pendingVerifications = new WeakMap<LivePeer, number>();
   #lastTime = 0;
 
   constructor(
@@ -85,7 +85,7 @@ export class Announcements {
     const own = this.#ownOf(topic);
     if (equalBytes(own.body, body)) return;
     Object.assign(own, { body, isLasting });
-    this.#beginAgain(topic, own, ANNOUNCEMENT_PAUSE_MS);
+    this.#restartRepetition(topic, own, ANNOUNCEMENT_PAUSE_MS);
   }
 
   onPeer(peer: LivePeer): void {
@@ -102,7 +102,7 @@ export class Announcements {
     // while this device slept or was cut off.
     for (const [topic, own] of this.#own) {
       if (own.isLasting && own.body.length > 0)
-        this.#beginAgain(topic, own, ANNOUNCEMENT_REPEAT_MS);
+        this.#restartRepetition(topic, own, ANNOUNCEMENT_REPEAT_MS);
     }
   }
 
@@ -110,23 +110,23 @@ export class Announcements {
     const { crypto, pool, self } = this.#deps;
     const from = toHex(frame.from);
     const point = this.#deps.device(from)?.sign;
-    const checks = this.#checks.get(peer) ?? 0;
+    const checks = this.#pendingVerifications.get(peer) ?? 0;
     const isRecent = Math.abs(frame.time - this.#deps.serverMs()) <= ANNOUNCEMENT_SKEW_MS;
     if (point === undefined || !isRecent || !this.#isNew(frame)) return;
     if (checks >= ANNOUNCEMENT_CHECKS_MAX || this.#forged.isUsedUp(peer.device)) return;
-    this.#checks.set(peer, checks + 1);
+    this.#pendingVerifications.set(peer, checks + 1);
     const isValid = await crypto.verifyP256(point, announcementSignInput(pool, frame), frame.sig);
-    this.#checks.set(peer, (this.#checks.get(peer) ?? 1) - 1);
+    this.#pendingVerifications.set(peer, (this.#pendingVerifications.get(peer) ?? 1) - 1);
     if (!isValid) this.#forged.allows(peer.device);
     else if (!this.#isNew(frame) || !this.#limit.allows(from)) return;
     else if (from === self) this.#replaceEarlier(frame);
-    else this.#keep(frame, peer);
+    else this.#storeAndForward(frame, peer);
   }
 
   /** Replaces an announcement that this device made before it restarted, such as a call in a page that was reloaded. */
   #replaceEarlier({ topic, time }: LiveAnnouncement): void {
     this.#lastTime = Math.max(this.#lastTime, time);
-    this.#beginAgain(topic, this.#ownOf(topic), 0);
+    this.#restartRepetition(topic, this.#ownOf(topic), 0);
   }
 
   #ownOf(topic: string): OwnAnnouncement {
@@ -137,7 +137,7 @@ export class Announcements {
   }
 
   /** Sends the announcement `pauseMs` after it was last sent, and restarts its repetitions with the shortest pause. */
-  #beginAgain(topic: string, own: OwnAnnouncement, pauseMs: number): void {
+  #restartRepetition(topic: string, own: OwnAnnouncement, pauseMs: number): void {
     own.sends = 0;
     this.#sendAfter(topic, own, pauseMs - Math.abs(this.#deps.clock.nowMs() - own.sentMs));
   }
@@ -164,7 +164,7 @@ export class Announcements {
     const unsigned = { from: fromHex(self) ?? WITHDRAWN, topic, time, life, body };
     const sig = await this.#deps.sign(announcementSignInput(pool, unsigned));
     const frame = { type: 'announcement', ...unsigned, sig } as const;
-    if (this.#isNew(frame)) this.#keep(frame);
+    if (this.#isNew(frame)) this.#storeAndForward(frame);
   }
 
   #isNew({ from, topic, time }: LiveAnnouncement): boolean {
@@ -177,7 +177,7 @@ export class Announcements {
     return time > stored.time || stored.time > this.#deps.serverMs() + ANNOUNCEMENT_SKEW_MS;
   }
 
-  #keep(frame: LiveAnnouncement, sender?: LivePeer): void {
+  #storeAndForward(frame: LiveAnnouncement, sender?: LivePeer): void {
     const { clock, scope, self } = this.#deps;
     const [device, { topic, body }] = [toHex(frame.from), frame];
     const topics = this.#stored.get(device) ?? new Map<string, StoredAnnouncement>();

@@ -52,9 +52,9 @@ export class Members {
   readonly #devicesOf = new Map<string, ReadonlyMap<string, PoolDevice>>();
   readonly #unreadChains = new Set<string>();
   readonly #forked = new Set<string>();
-  readonly #newer = new Set<string>();
+  readonly #withUnknownEntries = new Set<string>();
   /** Caches the invites that have uses left, because the full list is long: it may have a used invite per member. */
-  #unused: PoolState['invites'] | undefined;
+  #invitesWithUsesLeft: PoolState['invites'] | undefined;
   #invites: readonly OpenInviteView[] = [];
   #inviteeId = '';
   /**
@@ -94,7 +94,7 @@ export class Members {
 
   /** Returns true if a member's chain has an entry that this version does not know. */
   get isNewer(): boolean {
-    return this.#newer.size > 0;
+    return this.#withUnknownEntries.size > 0;
   }
 
   /** Returns true if a member's chain has two conflicting histories. */
@@ -299,8 +299,8 @@ export class Members {
 
   /** Returns the open invites. The same array is returned until the pool's chain grows or an invite expires. */
   openInvites(nowMs: number): readonly OpenInviteView[] {
-    this.#unused ??= this.#state.invites.filter(({ usesLeft }) => usesLeft > 0);
-    const open = this.#unused.filter(({ expiry }) => expiry > nowMs);
+    this.#invitesWithUsesLeft ??= this.#state.invites.filter(({ usesLeft }) => usesLeft > 0);
+    const open = this.#invitesWithUsesLeft.filter(({ expiry }) => expiry > nowMs);
     this.#invites = reuseIfEqual(
       this.#invites,
       open.map(({ hash, usesLeft, expiry }) => ({ id: toHex(hash), usesLeft, expiryMs: expiry })),
@@ -312,7 +312,7 @@ export class Members {
   poolChanged(state: PoolState): readonly string[] {
     const { members: before, former = [] } = this.#state;
     this.#state = state;
-    this.#unused = undefined;
+    this.#invitesWithUsesLeft = undefined;
     // Reads the devices of new former members too: somebody may have joined and left while this device was away.
     for (const { user } of state.former?.slice(former.length) ?? []) this.#readDevices(user);
     const changed = state.members.filter((entry, i) => entry !== before[i]);
@@ -342,7 +342,7 @@ export class Members {
     this.#members.set(id, { entry, devices: this.#readDevices(user, entry.joinedSeq) });
     setMarked(this.#unreadChains, id, this.#chains.user(user) === undefined);
     setMarked(this.#forked, id, this.#chains.isForked('user', user));
-    setMarked(this.#newer, id, this.#chains.isNewer('user', user));
+    setMarked(this.#withUnknownEntries, id, this.#chains.isNewer('user', user));
     return id;
   }
 
@@ -373,7 +373,7 @@ export class Members {
     this.#members.delete(id);
     this.#unreadChains.delete(id);
     this.#forked.delete(id);
-    this.#newer.delete(id);
+    this.#withUnknownEntries.delete(id);
   }
 }
 

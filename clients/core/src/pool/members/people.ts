@@ -60,12 +60,12 @@ export class People {
       this.#keys.set(userId, nameKey(name));
       this.#usersByKey.set(nameKey(name), this.#usersWithSameName(userId).add(userId));
     }
-    return this.#outdate([...before, ...this.#usersWithSameName(userId)]);
+    return this.#invalidateDistinctNames([...before, ...this.#usersWithSameName(userId)]);
   }
 
   /** Must be called when a user has joined or left. Returns the people whose names have become ambiguous or unique. */
   onMemberChanged(userId: string): readonly string[] {
-    return this.#outdate([...this.#usersWithSameName(userId)]);
+    return this.#invalidateDistinctNames([...this.#usersWithSameName(userId)]);
   }
 
   #usersWithSameName(userId: string): Set<string> {
@@ -83,7 +83,7 @@ export class People {
     return false;
   }
 
-  #outdate(userIds: readonly string[]): readonly string[] {
+  #invalidateDistinctNames(userIds: readonly string[]): readonly string[] {
     return userIds.filter((userId) => {
       const hadNamesake = this.#views.get(userId)?.distinctName !== undefined;
       return hadNamesake !== this.#hasNamesake(userId) && this.#views.delete(userId);

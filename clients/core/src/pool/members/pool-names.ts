@@ -3,7 +3,7 @@
 
 import { type Bytes, decodeRecordBody, equalBytes, toHex } from '@rockpool/protocol';
 import { positionOf, type StoredRecord } from '../../records/logs/device-log.ts';
-import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
+import { entryId, positionOfEntry } from '../../records/logs/entry-id.ts';
 import { secondBodyOf } from '../../records/logs/second-body.ts';
 import { compareKeys, keyOf } from '../../records/timeline.ts';
 import type { ShownChange } from '../entries/setting-lines.ts';
@@ -31,7 +31,7 @@ export class PoolNames {
   readonly #records = new Map<string, StoredRecord>();
   /** A long name takes two records: one has it shortened, the other in full. The keys are the ids of the first kind. */
   readonly #fullNames = new Map<string, { readonly device: Bytes; readonly name: string }>();
-  #pool: ShownChange | undefined;
+  #poolNaming: ShownChange | undefined;
 
   constructor(deps: PoolNamesDeps) {
     this.#deps = deps;
@@ -39,7 +39,7 @@ export class PoolNames {
 
   /** Returns the change in the newest `pool` record, which names the pool. */
   get poolNaming(): ShownChange | undefined {
-    return this.#pool;
+    return this.#poolNaming;
   }
 
   add(record: StoredRecord, wasStored = false): void {
@@ -53,11 +53,11 @@ export class PoolNames {
     const key = keyOf(record);
     if (header.kind === 'pool') {
       const body = decodeRecordBody('pool', wire.body);
-      const isOld = this.#pool !== undefined && compareKeys(key, this.#pool.key) < 0;
+      const isOld = this.#poolNaming !== undefined && compareKeys(key, this.#poolNaming.key) < 0;
       if (!body.ok || isOld) return;
       const setting = { key: 'name', value: this.#inFull(record, body.value.name) } as const;
       const place = { key, position: positionOf(record), poolSeq: header.poolSeq };
-      this.#pool = { ...place, setting, author: user, wasStored };
+      this.#poolNaming = { ...place, setting, author: user, wasStored };
       return;
     }
     const body = decodeRecordBody('profile', wire.body);
@@ -85,7 +85,9 @@ export class PoolNames {
     for (const record of this.#records.values()) {
       if (record.logKey === logKey && record.header.seq >= length) this.remove(record);
     }
-    this.#removeAliases((id) => recordPlace(id)[0] === logKey && recordPlace(id)[1] >= length);
+    this.#removeAliases(
+      (id) => positionOfEntry(id)[0] === logKey && positionOfEntry(id)[1] >= length,
+    );
   }
 
   /** Must be called when these users (hex ids) may have joined or left. */

@@ -14,7 +14,7 @@ interface Program {
   readonly abilities: readonly string[];
 }
 
-interface NamedProgram extends Program {
+interface RecordedProgram extends Program {
   /** The incarnation of the log that contains the record. */
   readonly incarnation: Bytes;
 }
@@ -41,12 +41,15 @@ export interface ProgramsDeps {
 
 export class Programs {
   readonly #deps: ProgramsDeps;
-  readonly #named: NewestRecords<NamedProgram>;
+  readonly #programRecords: NewestRecords<RecordedProgram>;
   readonly #withdrawn: NewestRecords<number>;
 
   constructor(deps: ProgramsDeps) {
     this.#deps = deps;
-    this.#named = deps.newestRecords({ read: programIn, changed: (_, id) => deps.changed(id) });
+    this.#programRecords = deps.newestRecords({
+      read: programIn,
+      changed: (_, id) => deps.changed(id),
+    });
     this.#withdrawn = deps.newestRecords({
       read: withdrawalIn,
       changed: (ms, device, isNew) => {
@@ -58,7 +61,7 @@ export class Programs {
 
   /** [CLI-47] Returns true if the device's newest `program` record is in a log with a different incarnation. */
   isNamedElsewhere(device: string, incarnation: Bytes): boolean {
-    const [named] = this.#deps.idsOf(device).flatMap((id) => this.#named.of(id) ?? []);
+    const [named] = this.#deps.idsOf(device).flatMap((id) => this.#programRecords.of(id) ?? []);
     return named !== undefined && !equalBytes(named.incarnation, incarnation);
   }
 
@@ -69,7 +72,7 @@ export class Programs {
 
   /** Returns true if the device's newest `program` record has this version and these abilities. */
   isNamedAs(device: string, program: Program): boolean {
-    const { version, abilities = [] } = this.#named.of(device) ?? {};
+    const { version, abilities = [] } = this.#programRecords.of(device) ?? {};
     return version === program.version && abilities.join() === program.abilities.join();
   }
 
@@ -78,14 +81,14 @@ export class Programs {
    * former id is used until it writes a new one.
    */
   view(device: string): Pick<DeviceView, 'version' | 'lacks'> {
-    const [program] = this.#deps.idsOf(device).flatMap((id) => this.#named.of(id) ?? []);
+    const [program] = this.#deps.idsOf(device).flatMap((id) => this.#programRecords.of(id) ?? []);
     if (program === undefined) return {};
     const { version, abilities } = program;
     return abilities.includes('chats') ? { version } : { version, lacks: ['chats'] };
   }
 }
 
-function programIn(record: StoredRecord): readonly [device: string, NamedProgram] | undefined {
+function programIn(record: StoredRecord): readonly [device: string, RecordedProgram] | undefined {
   const { kind, device, incarnation } = record.header;
   const body = kind === 'program' ? secondBodyOf(record) : undefined;
   return body?.kind === 'program' ? [toHex(device), { ...body, incarnation }] : undefined;

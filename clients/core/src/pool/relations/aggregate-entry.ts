@@ -5,7 +5,7 @@ import { toHex } from '@rockpool/protocol';
 import type { Preview } from '@rockpool/protocol/conversation';
 import { isBlank } from '../../base/text/clean-text.ts';
 import type { Position } from '../../records/logs/device-log.ts';
-import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
+import { entryId, positionOfEntry } from '../../records/logs/entry-id.ts';
 import { compareKeys, type TimelineKey } from '../../records/timeline.ts';
 import type {
   Aggregations,
@@ -185,7 +185,7 @@ function messageAggregations(entry: Message, origin: Origin, context: Aggregatio
   const isPermittedAt = (at: TimelineKey) =>
     [author, whisperTo].some((it) => it && context.mayWrite(it.userId, at));
   const isPermitted = isPermittedAt(key) && (!lastEdit || isPermittedAt(lastEdit.key));
-  const isUnconfirmed = [recordPlace(id), newestEdit(relations, author.userId)?.position].some(
+  const isUnconfirmed = [positionOfEntry(id), newestEdit(relations, author.userId)?.position].some(
     (it) => it && context.isUnconfirmed(it),
   );
   const aggregations = {

@@ -4,7 +4,7 @@
 
 import { reuseIfEqual } from '../../base/reuse-if-equal.ts';
 import type { Position, StoredRecord } from '../../records/logs/device-log.ts';
-import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
+import { entryId, positionOfEntry } from '../../records/logs/entry-id.ts';
 import type { Timeline, TimelineKey } from '../../records/timeline.ts';
 import type { Entry, Quote } from '../../view/entries.ts';
 import type { Written } from '../rules/rules.ts';
@@ -42,7 +42,7 @@ export interface EntryAggregationsDeps
 }
 
 /** Describes a message that entries in memory reply to. `by` has the ids of those entries. */
-interface Answered {
+interface QuotedMessage {
   quote: Quote;
   readonly by: Set<string>;
 }
@@ -57,11 +57,11 @@ export class EntryAggregations {
   /** Maps record ids (hex) to entry ids. */
   readonly #entryIds = new Map<string, string>();
   /** Maps a moved record's former id to its entry id. Former ids are unverified, so any member could claim any id. */
-  readonly #copies = new Map<string, string>();
+  readonly #entryIdsByFormerId = new Map<string, string>();
   /** The map's keys are record ids in hex. */
-  readonly #answered = new Map<string, Answered>();
+  readonly #quotedMessages = new Map<string, QuotedMessage>();
   /** Maps an entry id to the id (hex) of the record that the entry answers. */
-  readonly #answers = new Map<string, string>();
+  readonly #quotedIdOf = new Map<string, string>();
   /** The ids (hex) of the records that are still to be fetched from the store. */
   readonly #wanted = new Set<string>();
   // The following four sets contain entry ids.
@@ -98,7 +98,7 @@ export class EntryAggregations {
     const [id, relation, kind] = added;
     const isShown = this.#onRelation(id);
     // A deleted or quoted message without an entry, such as one that arrived without its body, is read from the store.
-    const isLacking = !isShown && (RETRACT.has(relation) || this.#answered.has(id));
+    const isLacking = !isShown && (RETRACT.has(relation) || this.#quotedMessages.has(id));
     if (isLacking || kind.fetchesMessage?.(relation)) this.#want(id);
   }
 
@@ -116,7 +116,8 @@ export class EntryAggregations {
   /** Marks the message's entry as outdated. Returns false if the message is not in memory. */
   #onRelation(id: string): boolean {
     const shown = this.#entryIds.get(id);
-    for (const it of [shown, this.#copies.get(id)]) if (it !== undefined) this.#outdated.add(it);
+    for (const it of [shown, this.#entryIdsByFormerId.get(id)])
+      if (it !== undefined) this.#outdated.add(it);
     return shown !== undefined;
   }
 
@@ -126,7 +127,7 @@ export class EntryAggregations {
    */
   outdateRange(logKey: string, [from, to]: readonly [number, number], which: 'all' | 'kept'): void {
     const isInRange = (id: string) => {
-      const [key, seq] = recordPlace(id);
+      const [key, seq] = positionOfEntry(id);
       return key === logKey && from <= seq && seq < to;
     };
     const ids =
@@ -140,7 +141,7 @@ export class EntryAggregations {
   add<E extends Entry>(entry: E, origin: Origin): E {
     this.#origins.set(entry.id, origin);
     this.#entryIds.set(origin.id, entry.id);
-    if (origin.formerId !== undefined) this.#copies.set(origin.formerId, entry.id);
+    if (origin.formerId !== undefined) this.#entryIdsByFormerId.set(origin.formerId, entry.id);
     return this.#aggregate(entry, origin);
   }
 
@@ -176,11 +177,11 @@ export class EntryAggregations {
     // An entry with outdated aggregations is fetched again, because it may have been pinned a moment ago.
     if (this.#outdated.delete(id)) this.#want(origin.id);
     this.#entryIds.delete(origin.id);
-    this.#copies.delete(origin.formerId ?? '');
-    const answers = this.#answers.get(id) ?? '';
-    this.#answered.get(answers)?.by.delete(id);
-    if (this.#answered.get(answers)?.by.size === 0) this.#answered.delete(answers);
-    for (const byId of [this.#origins, this.#answers, this.#edits]) byId.delete(id);
+    this.#entryIdsByFormerId.delete(origin.formerId ?? '');
+    const answers = this.#quotedIdOf.get(id) ?? '';
+    this.#quotedMessages.get(answers)?.by.delete(id);
+    if (this.#quotedMessages.get(answers)?.by.size === 0) this.#quotedMessages.delete(answers);
+    for (const byId of [this.#origins, this.#quotedIdOf, this.#edits]) byId.delete(id);
     for (const ids of [this.#kept, this.#followingMembers, this.#unreached]) ids.delete(id);
   }
 
@@ -189,8 +190,8 @@ export class EntryAggregations {
     const origin = this.#origins.get(id);
     if (origin === undefined) return;
     this.#origins.set(id, { ...origin, formerId });
-    this.#copies.set(formerId, id);
-    if (this.#answered.has(formerId)) this.#want(formerId);
+    this.#entryIdsByFormerId.set(formerId, id);
+    if (this.#quotedMessages.has(formerId)) this.#want(formerId);
     this.#outdated.add(id);
   }
 
@@ -221,7 +222,7 @@ export class EntryAggregations {
 
   onRenamed(): void {
     this.onMembersChanged();
-    for (const [id, { quote }] of this.#answered) {
+    for (const [id, { quote }] of this.#quotedMessages) {
       const author = quote.author && this.#deps.person(quote.author.userId);
       if (author !== undefined) this.#setQuote(id, { ...quote, author });
     }
@@ -267,10 +268,14 @@ export class EntryAggregations {
     const entry: Entry = marked;
     const follows = ({ followsMembers, fields }: Aggregator) =>
       followsMembers && fields.some((name) => name in entry);
-    setMember(this.#kept, entry.id, this.isKept(entry));
-    setMember(this.#followingMembers, entry.id, this.#aggregators.some(follows));
-    setMember(this.#unreached, entry.id, entry.kind === 'retracted' && (entry.unreached ?? 0) > 0);
-    if (this.#answered.has(origin.id)) this.#setQuote(origin.id, quoteOf(entry));
+    setIncluded(this.#kept, entry.id, this.isKept(entry));
+    setIncluded(this.#followingMembers, entry.id, this.#aggregators.some(follows));
+    setIncluded(
+      this.#unreached,
+      entry.id,
+      entry.kind === 'retracted' && (entry.unreached ?? 0) > 0,
+    );
+    if (this.#quotedMessages.has(origin.id)) this.#setQuote(origin.id, quoteOf(entry));
     const isOwnEdit = entry.mine && entry.kind === 'text' && entry.versions !== undefined;
     const edit = isOwnEdit ? editOf(entry, origin, this.#context) : undefined;
     const wasEdited = this.#edits.delete(entry.id);
@@ -279,18 +284,18 @@ export class EntryAggregations {
   }
 
   #quote(id: string, by: string): Quote {
-    const known = this.#answered.get(id);
+    const known = this.#quotedMessages.get(id);
     const shown = known ? undefined : this.#deps.window.timeline.find(this.#entryIds.get(id) ?? '');
     const answered = known ?? { quote: shown ? quoteOf(shown) : {}, by: new Set<string>() };
     if (known === undefined) this.#want(id);
     answered.by.add(by);
-    this.#answered.set(id, answered);
-    this.#answers.set(by, id);
+    this.#quotedMessages.set(id, answered);
+    this.#quotedIdOf.set(by, id);
     return answered.quote;
   }
 
   #setQuote(id: string, quote: Quote): void {
-    const answered = this.#answered.get(id);
+    const answered = this.#quotedMessages.get(id);
     if (answered === undefined || reuseIfEqual(answered.quote, quote) === answered.quote) return;
     answered.quote = quote;
     for (const by of answered.by) this.#outdated.add(by);
@@ -321,7 +326,7 @@ export class EntryAggregations {
   }
 }
 
-function setMember(ids: Set<string>, id: string, isMember: boolean): void {
+function setIncluded(ids: Set<string>, id: string, isMember: boolean): void {
   if (isMember) ids.add(id);
   else ids.delete(id);
 }

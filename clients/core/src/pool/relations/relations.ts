@@ -123,17 +123,17 @@ export class Relations {
   remove(record: StoredRecord): string | undefined {
     const id = this.#parse(record)?.id;
     const isOther = ([key, seq]: Position) => key !== record.logKey || seq !== record.header.seq;
-    return id !== undefined && this.#keep(id, isOther) ? id : undefined;
+    return id !== undefined && this.#filterRelations(id, isOther) ? id : undefined;
   }
 
   /** Removes the relations of a log from seq `length` on. Returns the ids of their messages. */
   cut(logKey: string, length: number): readonly string[] {
     const counts = ([key, seq]: Position) => key !== logKey || seq < length;
-    return [...this.#relations.keys()].filter((id) => this.#keep(id, counts));
+    return [...this.#relations.keys()].filter((id) => this.#filterRelations(id, counts));
   }
 
   /** Keeps only the message's relations for which `stays` is true. Returns false if no relation was removed. */
-  #keep(id: string, stays: (position: Position) => boolean): boolean {
+  #filterRelations(id: string, stays: (position: Position) => boolean): boolean {
     let isChanged = false;
     for (const [user, relations] of this.#relations.get(id) ?? []) {
       const kept = relations.filter(({ position }) => stays(position));

@@ -2,7 +2,7 @@
 
 import { fromHex, toHex } from '@rockpool/protocol';
 import { positionOf, type StoredRecord } from '../../records/logs/device-log.ts';
-import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
+import { entryId, positionOfEntry } from '../../records/logs/entry-id.ts';
 import type { PoolLogs } from '../../records/logs/pool-logs.ts';
 import type { Entry, Quote } from '../../view/entries.ts';
 import { quoteOf } from './aggregate-entry.ts';
@@ -37,14 +37,14 @@ export class StoredMessages {
   ): Promise<readonly Entry[]> {
     const { find, logs, idsWithUnreadRelations } = this.#deps;
     const before = entryIds.flatMap((id) => find(id) ?? []);
-    const others = entryIds.filter((id) => find(id) === undefined).map(recordPlace);
+    const others = entryIds.filter((id) => find(id) === undefined).map(positionOfEntry);
     const records = await logs().reader.readAt(others);
     await readRelations([
       ...before.flatMap(({ id }) => idsWithUnreadRelations(id)),
       ...records.flatMap((record) => [toHex(record.id), logs().formerId(record) ?? []].flat()),
     ]);
     const shown = before.map((entry) => find(entry.id) ?? entry);
-    for (const record of records) await this.#showOffer(record);
+    for (const record of records) await this.#loadFileMessage(record);
     const read = await Promise.all(
       records.map((it) => (it.header.kind === 'file' ? this.#shown(it) : this.of(it))),
     );
@@ -85,7 +85,7 @@ export class StoredMessages {
     const { logs, addRelations } = this.#deps;
     const [record, ...edits] = await logs().messages.withEdits(fromHex(id) ?? new Uint8Array(0));
     addRelations(edits);
-    if (record !== undefined) await this.#showOffer(record);
+    if (record !== undefined) await this.#loadFileMessage(record);
     return record;
   }
 
@@ -93,7 +93,7 @@ export class StoredMessages {
    * [FILE-26] Loads a file message into the timeline, because its entry cannot be built anywhere else. Old file
    * messages are skipped at startup, so it may not be there yet.
    */
-  async #showOffer(record: StoredRecord): Promise<void> {
+  async #loadFileMessage(record: StoredRecord): Promise<void> {
     const isUnread = record.header.kind === 'file' && record.wire.body && !this.#shown(record);
     if (isUnread) await this.#deps.logs().reader.showAt([positionOf(record)]);
   }

@@ -28,21 +28,21 @@ export interface ChainEndsDeps {
  * Maps a log key, or a log name (hex) from version 1 of `pool.end`, to that log's end. The value is a list because
  * release 0.2.0 could give several logs the same name.
  */
-type Ends = Map<string, readonly End[]>;
+type EndsByLog = Map<string, readonly End[]>;
 
 /** Collects what the `pool.end` statements say about one device, or about a whole user. */
-interface Ended {
+interface EndedLogs {
   readonly firstSeq: number;
   newest: PoolEnd;
   /** Each log's end comes from the newest statement that names the log. */
-  readonly logs: Ends;
+  readonly logs: EndsByLog;
   /**
    * The keys of `logs` whose ends the member chose. Ends that an owner names after the member has left are included,
    * because the owner may merely be repeating the member's ends.
    */
   readonly ownNames: Set<string>;
   /** The ends that the member chose, and that were taken out of `logs` when an owner removed the member. */
-  readonly replaced: Ends;
+  readonly replaced: EndsByLog;
   /**
    * The chain seq at which an owner removed the user with a version 2 statement. For a user, this is the newest
    * removal. For a device, it is the first removal after the device's logs were ended.
@@ -64,7 +64,7 @@ export interface Subject {
 }
 
 /** Returns the log ends and rulings that a statement names. Version 1 encodes a ruling as a log end with a count of 0. */
-function namedBy(statement: PoolEnd) {
+function endsAndRulingsIn(statement: PoolEnd) {
   if (statement.v === 1) {
     const rulings = statement.logs.flatMap(([, count, last]) => (count === 0 ? [last] : []));
     return { logs: endsByName(statement.logs), rulings };
@@ -79,7 +79,7 @@ export class ChainEnds {
   readonly #deps: ChainEndsDeps;
   readonly #headOf: (logKey: string) => Bytes | undefined;
   /** The map's keys are device ids or user ids, in hex. */
-  readonly #ended = new Map<string, Ended>();
+  readonly #ended = new Map<string, EndedLogs>();
   /** For each former member (hex id), whether the member signed their own leaving, instead of being removed. */
   readonly #hasLeft = new Map<string, boolean>();
   #chainEntriesRead = 0;
@@ -108,7 +108,7 @@ export class ChainEnds {
   #add(statement: PoolEnd): void {
     const [user, author] = [toHex(statement.user[1]), toHex(statement.author.user[1])];
     const id = statement.device ? toHex(statement.device) : user;
-    const ended: Ended = this.#ended.get(id) ?? {
+    const ended: EndedLogs = this.#ended.get(id) ?? {
       ...{ firstSeq: statement.seq, newest: statement, logs: new Map(), replaced: new Map() },
       ...{ ownNames: new Set(), rulings: new Set() },
     };
@@ -119,9 +119,9 @@ export class ChainEnds {
     this.#ended.set(id, ended);
     if (id === user && !this.#hasLeft.has(user)) {
       this.#hasLeft.set(user, author === user);
-      if (statement.v === 2 && author !== user) this.#replaceOwnEnds(user, statement.seq);
+      if (statement.v === 2 && author !== user) this.#discardMembersOwnEnds(user, statement.seq);
     }
-    const { logs, rulings } = namedBy(statement);
+    const { logs, rulings } = endsAndRulingsIn(statement);
     for (const [name, ends] of logs) {
       ended.logs.set(name, ends);
       if (author === user || this.#hasLeft.get(user)) ended.ownNames.add(name);
@@ -134,7 +134,7 @@ export class ChainEnds {
    * [POOL-20] Discards the ends that a removed member set, because an end beyond the last record of a log would let the
    * member go on writing.
    */
-  #replaceOwnEnds(user: string, seq: number): void {
+  #discardMembersOwnEnds(user: string, seq: number): void {
     for (const [id, ended] of this.#ended) {
       if (toHex(ended.newest.user[1]) !== user) continue;
       if (id === user || ended.removedSeq === undefined) ended.removedSeq = seq;
@@ -148,7 +148,7 @@ export class ChainEnds {
 
   /** Returns undefined unless an owner has removed the log's author with a version 2 statement. */
   removalOf(logKey: string): Removal | undefined {
-    const [ofDevice, ofUser] = this.#about(logKey);
+    const [ofDevice, ofUser] = this.#endedLogsFor(logKey);
     if (ofUser?.removedSeq === undefined) return undefined;
     const end = this.#endIn(ofDevice?.replaced, logKey) ?? this.#endIn(ofUser.replaced, logKey);
     return { seq: ofUser.removedSeq, replaced: end ?? EMPTY_END };
@@ -156,7 +156,7 @@ export class ChainEnds {
 
   /** Returns how many records of a log would count after a removal that does not name the log. */
   lastingCount(logKey: string): number {
-    const [, ofUser] = this.#about(logKey);
+    const [, ofUser] = this.#endedLogsFor(logKey);
     const lasting = [...(ofUser?.logs ?? [])].filter(([name]) => !ofUser?.ownNames.has(name));
     return this.#endIn(new Map(lasting), logKey)?.count ?? 0;
   }
@@ -168,7 +168,9 @@ export class ChainEnds {
     return it.logs.length + (it.rulings?.length ?? 0) >= LOG_ENDS_MAX;
   }
 
-  #about(logKey: string): readonly [ofDevice: Ended | undefined, ofUser: Ended | undefined] {
+  #endedLogsFor(
+    logKey: string,
+  ): readonly [ofDevice: EndedLogs | undefined, ofUser: EndedLogs | undefined] {
     const device = deviceOf(logKey);
     return [this.#ended.get(device), this.#ended.get(this.#deps.userOf(device) ?? '')];
   }
@@ -200,7 +202,7 @@ export class ChainEnds {
   endOf(logKey: string): End | undefined {
     if (this.#ended.size === 0) return undefined;
     const user = this.#deps.userOf(deviceOf(logKey)) ?? '';
-    const [ofDevice, ofUser] = this.#about(logKey);
+    const [ofDevice, ofUser] = this.#endedLogsFor(logKey);
     const named = this.#endIn(ofDevice?.logs, logKey) ?? this.#endIn(ofUser?.logs, logKey);
     const isOut = ofDevice !== undefined || (ofUser !== undefined && !this.#deps.isMember(user));
     return named ?? (isOut ? EMPTY_END : undefined);
@@ -211,7 +213,7 @@ export class ChainEnds {
    * last record stored here is then chosen. If none matches, the first end is used, or the longest end if the log's
    * device may have newer keys.
    */
-  #endIn(logs: Ends | undefined, logKey: string): End | undefined {
+  #endIn(logs: EndsByLog | undefined, logKey: string): End | undefined {
     if (logs === undefined || logs.size === 0) return undefined;
     const [, incarnation = ''] = logKey.split('/');
     const ends =

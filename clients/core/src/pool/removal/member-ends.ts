@@ -33,7 +33,7 @@ function storedPart(openPool: OpenPool, end: DeviceLogEnd): readonly DeviceLogEn
 }
 
 /** Lists the ends of this user's logs in rulings, unless they all fit into one statement. Resolves with the rulings' ids. */
-export async function ruleOnOwnLogs(openPool: OpenPool): Promise<readonly Bytes[]> {
+export async function writeOwnEndsAsRulings(openPool: OpenPool): Promise<readonly Bytes[]> {
   const all = endsOf(openPool, openPool.userId);
   const rulings: Bytes[] = [];
   for (let at = 0; all.length > LOG_ENDS_MAX && at < all.length; at += RULING_LOGS_MAX) {
@@ -47,7 +47,11 @@ export async function ruleOnOwnLogs(openPool: OpenPool): Promise<readonly Bytes[
 }
 
 /** Returns the log ends and rulings for the `pool.end` statement about a user (hex id). */
-export function entriesOfMember(openPool: OpenPool, user: string, rulings: readonly Bytes[]) {
+export function endsForMemberStatement(
+  openPool: OpenPool,
+  user: string,
+  rulings: readonly Bytes[],
+) {
   const ends = endsOf(openPool, user).flatMap((end) =>
     user === openPool.userId ? [end] : storedPart(openPool, end),
   );

@@ -97,7 +97,7 @@ export async function readTail(
       tail.hasContent ||= afterRemoval !== 'ignored';
       if (deps.citesOwnership(record)) {
         Object.assign(tail.rules, ruleIn(record));
-        Object.assign(tail, switchIn(record));
+        Object.assign(tail, mailboxSettingIn(record));
         const setting = settingOf(record);
         if (setting?.key === 'name') Object.assign(tail, { poolName: setting.value });
       }
@@ -120,7 +120,7 @@ function poolNameIn({ header, wire }: StoredRecord): Pick<Tail, 'poolName'> {
   return body?.ok ? { poolName: body.value.name } : {};
 }
 
-function switchIn(record: StoredRecord): Pick<Tail, 'hasMailbox'> {
+function mailboxSettingIn(record: StoredRecord): Pick<Tail, 'hasMailbox'> {
   const body = record.header.kind === 'setting' ? secondBodyOf(record) : undefined;
   const isSwitch = body?.kind === 'setting' && body.key === MAILBOX_SETTING;
   return isSwitch ? { hasMailbox: body.value === 'on' } : {};

@@ -24,7 +24,7 @@ interface RemovalEntry {
   readonly poolSeq?: number;
 }
 
-interface Listener {
+interface PeerKnowledge {
   /** The seq of the newest entry of the pool's chain that the device named when it connected. */
   readonly poolSeq: number;
   readonly told: Set<string>;
@@ -32,7 +32,7 @@ interface Listener {
 
 export class RemovalExchange {
   readonly #deps: RemovalExchangeDeps;
-  readonly #listeners = new Map<Peer, Listener>();
+  readonly #peers = new Map<Peer, PeerKnowledge>();
   #removals: readonly RemovalEntry[] | undefined;
 
   constructor(deps: RemovalExchangeDeps) {
@@ -42,22 +42,22 @@ export class RemovalExchange {
   /** Must be called when members, their devices or the suspensions have changed. */
   onMembersChanged(): void {
     this.#removals = undefined;
-    for (const [peer, listener] of this.#listeners) this.#tell(peer, listener);
+    for (const [peer, listener] of this.#peers) this.#sendNewRemovals(peer, listener);
   }
 
   /** `connect` registers the peer with the rest of the pool, and returns the handlers for the peer's frames. */
   addPeer(peer: Peer, poolSeq: number, connect: () => PeerHandlers): PeerHandlers {
     const listener = { poolSeq, told: new Set<string>() };
-    this.#listeners.set(peer, listener);
-    this.#tell(peer, listener);
+    this.#peers.set(peer, listener);
+    this.#sendNewRemovals(peer, listener);
     const handlers = connect();
     let waiting: Parameters<PeerHandlers['onFrame']>[] | undefined;
     const resume = (isKnown: boolean) => {
-      if (!this.#listeners.has(peer)) return;
+      if (!this.#peers.has(peer)) return;
       if (!isKnown) return peer.close();
       const frames = waiting ?? [];
       waiting = undefined;
-      for (const frame of frames) if (this.#listeners.has(peer)) onFrame(...frame);
+      for (const frame of frames) if (this.#peers.has(peer)) onFrame(...frame);
     };
     const onFrame: PeerHandlers['onFrame'] = (frame, via) => {
       if (waiting !== undefined) {
@@ -70,13 +70,13 @@ export class RemovalExchange {
       } else handlers.onFrame(frame, via);
     };
     const onClosed = () => {
-      this.#listeners.delete(peer);
+      this.#peers.delete(peer);
       handlers.onClosed();
     };
     return { ...handlers, onFrame, onClosed };
   }
 
-  #tell(peer: Peer, { poolSeq, told }: Listener): void {
+  #sendNewRemovals(peer: Peer, { poolSeq, told }: PeerKnowledge): void {
     this.#removals ??= this.#findRemovals();
     for (const { id, envelope, poolSeq: seq = Infinity } of this.#removals) {
       if (seq <= poolSeq || told.has(id)) continue;

@@ -56,7 +56,7 @@ export interface ReviewDeps extends TailDeps {
   failed(cause: unknown): void;
 }
 
-type Kept = Pick<Tail, 'from' | 'count' | 'id' | 'hasContent'>;
+type KeptRange = Pick<Tail, 'from' | 'count' | 'id' | 'hasContent'>;
 
 interface Neighbour extends Witness {
   /** The logs with unconfirmed records that the neighbour last reported. `told` is this device's last such report. */
@@ -96,7 +96,7 @@ export class Review {
       onPage: undefined,
     };
     this.#neighbours.set(peer, neighbour);
-    this.#tell(peer, neighbour);
+    this.#reportUnconfirmed(peer, neighbour);
   }
 
   removePeer(peer: Peer): void {
@@ -111,7 +111,7 @@ export class Review {
 
   /** Must be called once the pool is loaded, and whenever log ends or roles have changed. */
   update(): void {
-    for (const [peer, neighbour] of this.#neighbours) this.#tell(peer, neighbour);
+    for (const [peer, neighbour] of this.#neighbours) this.#reportUnconfirmed(peer, neighbour);
     for (const [logKey, tail] of this.#tails) {
       const isDisowned = tail.count > (this.#deps.logs.ends.shownEndOf(logKey)?.count ?? Infinity);
       if (isDisowned || this.openEndOf(logKey)?.count !== tail.from) this.#tails.delete(logKey);
@@ -149,9 +149,9 @@ export class Review {
     );
   }
 
-  #tell(peer: Peer, neighbour: Neighbour): void {
+  #reportUnconfirmed(peer: Peer, neighbour: Neighbour): void {
     const { logs, hasSay } = this.#deps;
-    this.#tellRules(peer, neighbour).catch(this.#deps.failed);
+    this.#sendUnconfirmedSettings(peer, neighbour).catch(this.#deps.failed);
     const all = logs.unconfirmed.awaitingRuling().filter(([key]) => hasSay(peer.device, key));
     const stored = all.slice(0, RULING_LOGS_MAX);
     if (stored.join() === neighbour.told) return;
@@ -160,7 +160,7 @@ export class Review {
     if (entries.length > 0) peer.send({ type: 'unconfirmed', logs: entries });
   }
 
-  async #tellRules(peer: Peer, neighbour: Neighbour): Promise<void> {
+  async #sendUnconfirmedSettings(peer: Peer, neighbour: Neighbour): Promise<void> {
     const positions = this.#deps.unconfirmedRules().slice(-RECORDS_PER_FRAME_MAX);
     if (positions.join() === neighbour.toldRules) return;
     neighbour.toldRules = positions.join();
@@ -212,7 +212,7 @@ export class Review {
     this.#isReadingDue = false;
     if (this.#deps.scope.isClosed) return;
     for (const { rules } of [...this.#neighbours.values()]) await applyWitnessedRules(logs, rules);
-    await this.#keepUnnamed();
+    await this.#keepLogsThatDidNotFit();
     const read = async (logKey: string, from: number) => {
       const records = await logs.reader.read(logKey, from, from + RECORDS_PER_FRAME_MAX);
       return records.map(({ wire }) => wire);
@@ -233,13 +233,14 @@ export class Review {
       const end = this.#deps.scope.isClosed ? undefined : this.openEndOf(logKey);
       if (end === undefined) continue;
       const length = Math.min(claimed, this.#deps.logs.ends.shownEndOf(logKey)?.count ?? Infinity);
-      if (length <= end.count || !this.#isBetter(witness, logKey, length)) continue;
+      if (length <= end.count || !this.#isBetterWitness(witness, logKey, length)) continue;
       const tail = await readTail(this.#deps, witness, { logKey, end, length });
       if (tail.hasContent) found.set(logKey, tail);
     }
     for (const [logKey, tail] of found) {
       const isOpen = this.openEndOf(logKey)?.count === tail.from;
-      if (isOpen && this.#isBetter(witness, logKey, tail.count)) this.#tails.set(logKey, tail);
+      if (isOpen && this.#isBetterWitness(witness, logKey, tail.count))
+        this.#tails.set(logKey, tail);
     }
     if (found.size > 0) this.#deps.changed();
   }
@@ -248,7 +249,7 @@ export class Review {
    * Returns true if the witness has more of the log than was read so far, or has as much and is more trusted. The
    * user's own devices are trusted most, and the mailbox least.
    */
-  #isBetter({ user }: Witness, logKey: string, length: number): boolean {
+  #isBetterWitness({ user }: Witness, logKey: string, length: number): boolean {
     const before = this.#tails.get(logKey);
     const trustIn = (it: string | undefined) => (it === this.#deps.user ? 2 : it ? 1 : 0);
     if (before?.count === length) return trustIn(user) > trustIn(before.witness);
@@ -264,12 +265,12 @@ export class Review {
     claims: readonly LogLength[],
     isProof: (wire: WireRecord) => boolean,
   ): Promise<void> {
-    const kept: [logKey: string, Kept][] = [];
+    const kept: [logKey: string, KeptRange][] = [];
     for (const [logKey, length] of claims) {
       const end = this.openEndOf(logKey);
       // A revoked device is skipped, because a thief may have had the device long before the membership ended.
       if (end === undefined || this.#deps.isShutOut(deviceOf(logKey))) continue;
-      let keepable: Kept = { ...end, from: end.count, hasContent: false };
+      let keepable: KeptRange = { ...end, from: end.count, hasContent: false };
       let proven = keepable;
       await readTail(this.#deps, witness, { logKey, end, length }, ({ id, header, wire }) => {
         const { afterRemoval } = kindPropertiesOf(header);
@@ -281,15 +282,16 @@ export class Review {
       });
       if (proven.hasContent) kept.push([logKey, proven]);
     }
-    const isOpen = ([logKey, { from }]: [string, Kept]) => this.openEndOf(logKey)?.count === from;
-    if (!this.#deps.scope.isClosed) await this.#rule(kept.filter(isOpen), true);
+    const isOpen = ([logKey, { from }]: [string, KeptRange]) =>
+      this.openEndOf(logKey)?.count === from;
+    if (!this.#deps.scope.isClosed) await this.#writeRulings(kept.filter(isOpen), true);
   }
 
   /**
    * Keeps the removed author's logs that this device stores but that did not fit into the `pool.end` statement, because
    * they would otherwise count as empty. The device writes a `ruling` record for them without asking the user.
    */
-  async #keepUnnamed(): Promise<void> {
+  async #keepLogsThatDidNotFit(): Promise<void> {
     const { logs, chainEnds } = this.#deps;
     const unnamed = [...logs.logs()].filter(({ key, length }) => {
       const subject = logs.unconfirmed.from(key) === 0 ? chainEnds.subjectOf(key) : undefined;
@@ -302,10 +304,13 @@ export class Review {
     const ends = unnamed.map(
       ({ key, length, head }) => [key, { count: length, id: head }] as const,
     );
-    await this.#rule(ends, true);
+    await this.#writeRulings(ends, true);
   }
 
-  async #rule(ends: readonly (readonly [logKey: string, End])[], keeps: boolean): Promise<void> {
+  async #writeRulings(
+    ends: readonly (readonly [logKey: string, End])[],
+    keeps: boolean,
+  ): Promise<void> {
     const all = ends.map(entryOf);
     for (let at = 0; at < all.length; at += RULING_LOGS_MAX) {
       const logs = all.slice(at, at + RULING_LOGS_MAX);
@@ -358,7 +363,7 @@ export class Review {
   async decide(questionId: string, keeps: boolean): Promise<boolean> {
     const tails = this.#byQuestion().get(questionId);
     if (tails === undefined) return false;
-    await this.#rule(tails, keeps);
+    await this.#writeRulings(tails, keeps);
     await this.#deps.logs.settled();
     return true;
   }

@@ -5,14 +5,14 @@ import { equalBytes, type PoolInvite, peekPoolStatement } from '@rockpool/protoc
 import type { PoolChain } from '../../identity/chains/stored-chain.ts';
 
 /** Releases up to 0.5.0 had no `hides` field, and marked such an invite by signing exactly this lifetime. */
-const HIDING_LIFE_MS = 604_679_999;
+const HIDING_INVITE_LIFETIME_MS = 604_679_999;
 
 export function hidesHistory({
   hides,
   time,
   expiry,
 }: Pick<PoolInvite, 'hides' | 'time' | 'expiry'>): boolean {
-  return hides === 1 || expiry - time === HIDING_LIFE_MS;
+  return hides === 1 || expiry - time === HIDING_INVITE_LIFETIME_MS;
 }
 
 /** Returns true if the chain entry with this seq is a join with an invite that hides the history. */

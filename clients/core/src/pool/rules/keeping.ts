@@ -45,9 +45,9 @@ const rowSchema = map({
  * The prefix of the keys in `done`. Release 0.2.0 stored keys without the prefix and did not delete relations, so those
  * logs are processed again.
  */
-const DONE_VERSION = '2:';
+const DONE_KEY_PREFIX = '2:';
 /** This key is in `done` once this device has deleted the messages that it had received from the time before its user joined. */
-const DONE_WITHHELD = `${DONE_VERSION}withheld`;
+const DONE_WITHHELD = `${DONE_KEY_PREFIX}withheld`;
 const ROW_BYTES_MAX = 4 * 1024 * 1024;
 
 export interface KeepingDeps {
@@ -78,7 +78,7 @@ export class Keeping {
    * Messages from before this time have expired under this device's own limit, `daysHere`. The time never decreases, so
    * that deleted messages are not fetched again.
    */
-  #hereBeforeMs = 0;
+  #localCutoffMs = 0;
   /** Entries older than this time are deleted, by the time limit of the pool or of this device. */
   #deletedBeforeMs = 0;
   #pauses = 0;
@@ -98,9 +98,9 @@ export class Keeping {
     const decoded = row && decodeCbor(row, rowSchema, ROW_BYTES_MAX);
     if (!decoded?.ok) return;
     this.daysHere = decoded.value.days;
-    this.#hereBeforeMs = decoded.value.hereBeforeMs;
+    this.#localCutoffMs = decoded.value.hereBeforeMs;
     this.#deletedBeforeMs = decoded.value.deletedBeforeMs;
-    this.#done = new Map(decoded.value.done.filter(([key]) => key.startsWith(DONE_VERSION)));
+    this.#done = new Map(decoded.value.done.filter(([key]) => key.startsWith(DONE_KEY_PREFIX)));
   }
 
   /** Starts deleting expired messages once `ready` resolves. */
@@ -274,9 +274,9 @@ export class Keeping {
     if (!session.isClockRight || this.#deps.scope.isClosed) return;
     const nowMs = Math.floor(session.nowMs());
     if (this.daysHere > 0) {
-      this.#hereBeforeMs = Math.max(this.#hereBeforeMs, nowMs - this.daysHere * DAY_MS);
+      this.#localCutoffMs = Math.max(this.#localCutoffMs, nowMs - this.daysHere * DAY_MS);
     }
-    const beforeMs = Math.max(this.#hereBeforeMs, rules.expiredBeforeMs(nowMs));
+    const beforeMs = Math.max(this.#localCutoffMs, rules.expiredBeforeMs(nowMs));
     if (beforeMs === 0 && this.#deletedBeforeMs === 0) return;
     // If the cut-off has moved back, deletion starts again from the beginning of each log, because other devices will
     // resend the bodies that were deleted too early.
@@ -327,7 +327,7 @@ export class Keeping {
     await this.#save();
     await logs().expired.deleteLoose();
     for (const { key } of [...logs().logs()]) {
-      const name = DONE_VERSION + key;
+      const name = DONE_KEY_PREFIX + key;
       for (let from = -1; !this.#deps.scope.isClosed && from < (done.get(name) ?? 0); ) {
         from = done.get(name) ?? 0;
         done.set(name, await logs().expired.deleteBefore(key, from, this.#deletedBeforeMs));
@@ -338,7 +338,7 @@ export class Keeping {
 
   #save(): Promise<void> {
     const done = [...this.#done].filter(([, length]) => length > 0);
-    const times = { hereBeforeMs: this.#hereBeforeMs, deletedBeforeMs: this.#deletedBeforeMs };
+    const times = { hereBeforeMs: this.#localCutoffMs, deletedBeforeMs: this.#deletedBeforeMs };
     const row = { v: 1, days: this.daysHere, ...times, done };
     return this.#deps.writer.put(rowKeys.keeping(this.#deps.pool[1]), encodeCbor(row));
   }

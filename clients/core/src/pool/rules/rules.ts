@@ -91,7 +91,7 @@ export class Rules {
    */
   #all: readonly Change[] = [];
   /** The changes that take effect: all confirmed ones, and unconfirmed ones that hide messages or keep them longer. */
-  #changes: readonly Change[] = [];
+  #effectiveChanges: readonly Change[] = [];
 
   constructor(deps: RulesDeps) {
     this.#deps = deps;
@@ -99,38 +99,40 @@ export class Rules {
 
   /** Returns the current rules. The result is the DEFAULT_RULES object itself until an owner changes something. */
   get current(): PoolRules {
-    return this.#changes.at(-1)?.after ?? DEFAULT_RULES;
+    return this.#effectiveChanges.at(-1)?.after ?? DEFAULT_RULES;
   }
 
   /** Returns the changes that take effect, oldest first. */
   get changes(): readonly Change[] {
-    return this.#changes;
+    return this.#effectiveChanges;
   }
 
   /** [CON-14] Returns the name that an owner has given the pool. */
   get name(): string | undefined {
-    return this.#changes.findLast(({ setting }) => setting.key === 'name')?.setting.value;
+    return this.#effectiveChanges.findLast(({ setting }) => setting.key === 'name')?.setting.value;
   }
 
   /** Returns true if newcomers get no earlier messages, or got none during some period. */
   get hasHiddenHistory(): boolean {
-    return this.#changes.some(({ rule }) => rule.history === 'sinceJoining');
+    return this.#effectiveChanges.some(({ rule }) => rule.history === 'sinceJoining');
   }
 
   /** Returns the position of the record that last opened the history to newcomers. */
   get opened(): Position | undefined {
-    return this.#changes.findLast(({ rule }) => rule.history === 'all')?.position;
+    return this.#effectiveChanges.findLast(({ rule }) => rule.history === 'all')?.position;
   }
 
   /** Returns the positions of the unconfirmed settings that take effect. */
   get unconfirmed(): readonly Position[] {
-    return this.#changes.flatMap(({ isUnconfirmed, position }) =>
+    return this.#effectiveChanges.flatMap(({ isUnconfirmed, position }) =>
       isUnconfirmed ? [position] : [],
     );
   }
 
   at(key: TimelineKey): PoolRules {
-    return this.#changes.findLast((it) => compareKeys(it.key, key) < 0)?.after ?? DEFAULT_RULES;
+    return (
+      this.#effectiveChanges.findLast((it) => compareKeys(it.key, key) < 0)?.after ?? DEFAULT_RULES
+    );
   }
 
   /**
@@ -138,8 +140,8 @@ export class Rules {
    * of the change, so a device that learns of the change late computes the same time as the others.
    */
   expiredBeforeMs(nowMs: number): number {
-    return this.#changes.reduce((beforeMs, { after: { keptDays } }, at) => {
-      const untilMs = Math.min(nowMs, this.#changes[at + 1]?.key.ms ?? nowMs);
+    return this.#effectiveChanges.reduce((beforeMs, { after: { keptDays } }, at) => {
+      const untilMs = Math.min(nowMs, this.#effectiveChanges[at + 1]?.key.ms ?? nowMs);
       return keptDays === 0 ? beforeMs : Math.max(beforeMs, untilMs - keptDays * DAY_MS);
     }, 0);
   }
@@ -149,7 +151,7 @@ export class Rules {
    * about the history.
    */
   hidesHistoryFrom(joinedSeq: number): boolean | undefined {
-    return hidesHistory(this.#changes, joinedSeq);
+    return hidesHistory(this.#effectiveChanges, joinedSeq);
   }
 
   /**
@@ -165,20 +167,22 @@ export class Rules {
    * that setting do not count.
    */
   hidHistoryFrom(joinedSeq: number): boolean | undefined {
-    const before = this.#changes.filter(({ poolSeq }) => poolSeq < joinedSeq);
+    const before = this.#effectiveChanges.filter(({ poolSeq }) => poolSeq < joinedSeq);
     if (!before.some(({ rule }) => rule.history !== undefined)) return undefined;
     return before.at(-1)?.after.history === 'sinceJoining';
   }
 
   /** Returns true if an owner has opened the history with a record that cites this chain seq or a later seq. */
   wasOpenedSince(seq: number): boolean {
-    return this.#changes.some(({ rule, poolSeq }) => rule.history === 'all' && poolSeq >= seq);
+    return this.#effectiveChanges.some(
+      ({ rule, poolSeq }) => rule.history === 'all' && poolSeq >= seq,
+    );
   }
 
   /** Accepts a record of any kind, and applies it if it is an owner's setting. */
   add(record: StoredRecord, isNew = false): void {
     const setting = settingOf(record);
-    if (setting === undefined || this.#all.some((it) => isOf(it, record))) return;
+    if (setting === undefined || this.#all.some((it) => isChangeFromRecord(it, record))) return;
     const author = this.#deps.authorOf(record);
     if (author === undefined || !this.#deps.citesOwnership(record)) return;
     const rule = parseRule(setting.key, setting.value) ?? {};
@@ -189,7 +193,7 @@ export class Rules {
 
   remove(record: StoredRecord): void {
     if (record.header.kind === 'setting')
-      this.#recompute(this.#all.filter((it) => !isOf(it, record)));
+      this.#recompute(this.#all.filter((it) => !isChangeFromRecord(it, record)));
   }
 
   /** Removes the settings of a log from seq `length` on, because those records no longer count. */
@@ -208,10 +212,13 @@ export class Rules {
       .sort((a, b) => a.poolSeq - b.poolSeq || compareKeys(a.key, b.key));
     const isSame = (it: Change, at: number) => it.isUnconfirmed === this.#all[at]?.isUnconfirmed;
     if (all.length === this.#all.length && all.every(isSame)) return;
-    const former = this.#changes;
-    this.#all = applied(all, () => true);
-    this.#changes = applied(all, (it, before) => !it.isUnconfirmed || isCautious(it.rule, before));
-    this.#deps.changed(firstDifferenceMs(former, this.#changes));
+    const former = this.#effectiveChanges;
+    this.#all = applyChanges(all, () => true);
+    this.#effectiveChanges = applyChanges(
+      all,
+      (it, before) => !it.isUnconfirmed || isCautious(it.rule, before),
+    );
+    this.#deps.changed(firstDifferenceMs(former, this.#effectiveChanges));
   }
 }
 
@@ -223,7 +230,7 @@ function firstDifferenceMs(a: readonly Change[], b: readonly Change[]): number {
   return rest.reduce((ms, { key }) => Math.min(ms, key.ms), Number.POSITIVE_INFINITY);
 }
 
-function applied(all: readonly Change[], counts: (it: Change, before: PoolRules) => boolean) {
+function applyChanges(all: readonly Change[], counts: (it: Change, before: PoolRules) => boolean) {
   const changes: Change[] = [];
   for (const change of all) {
     const before = changes.at(-1)?.after ?? DEFAULT_RULES;
@@ -253,6 +260,6 @@ function hidesHistory(changes: readonly Change[], joinedSeq: number): boolean | 
   return since !== undefined && since.poolSeq < joinedSeq;
 }
 
-function isOf({ position }: Change, { logKey, header }: StoredRecord): boolean {
+function isChangeFromRecord({ position }: Change, { logKey, header }: StoredRecord): boolean {
   return position[0] === logKey && position[1] === header.seq;
 }

@@ -10,7 +10,7 @@ import { isTextOrFile } from '../relations/aggregate-entry.ts';
 import { DAY_MS } from '../rules/rules.ts';
 import { isUnread } from '../unread/is-unread.ts';
 import { hasAllRecords } from './exchange-needs.ts';
-import { basisOf, type Summary } from './summary.ts';
+import { type Summary, summaryFingerprintOf } from './summary.ts';
 
 export function summarize(openPool: PoolInstance, isLacking: boolean): Summary {
   const view = openPool.view();
@@ -18,11 +18,12 @@ export function summarize(openPool: PoolInstance, isLacking: boolean): Summary {
   const kept = [...listedEntries(view), ...plugins.flatMap(({ entries = [] }) => entries)];
   const devices = view.members.flatMap((it) => it.devices.map(({ deviceId }) => deviceId));
   const messages = [...kept, ...plugins.flatMap(({ hidden = [] }) => hidden)].filter(isTextOrFile);
-  const expiryMs = messages.reduce((ms, it) => Math.min(ms, it.timeMs), Infinity) + keptMsOf(view);
+  const expiryMs =
+    messages.reduce((ms, it) => Math.min(ms, it.timeMs), Infinity) + retentionMsOf(view);
   return {
     ...(expiryMs < Infinity && { expiryMs }),
-    basis: basisOf(openPool.deps.chains, openPool.ref, openPool.self.device),
-    dueMs: dueMsOf(view, openPool.deps.session.nowMs(), expiryMs),
+    basis: summaryFingerprintOf(openPool.deps.chains, openPool.ref, openPool.self.device),
+    dueMs: wakeTimeMsOf(view, openPool.deps.session.nowMs(), expiryMs),
     isMember: openPool.isMember,
     inStep: devices.filter((device) => hasAllRecords(openPool, device)),
     isLacking,
@@ -40,13 +41,13 @@ export function summarize(openPool: PoolInstance, isLacking: boolean): Summary {
  * because nothing would remove an expired message from the picture.
  */
 function screenOf({ deps, isMember, self }: PoolInstance, view: PoolView): Summary['screen'] {
-  if (!isMember || keptMsOf(view) < Infinity) return undefined;
+  if (!isMember || retentionMsOf(view) < Infinity) return undefined;
   const data = deps.platform.firstScreen?.screenOf?.(view);
   return data === undefined ? undefined : { data, untilMs: expiryOf(deps.chains, self) };
 }
 
 /** Returns how long messages are kept: the shorter of the pool's limit and this device's, or Infinity without one. */
-function keptMsOf({ rules, keptDaysHere }: PoolView): number {
+function retentionMsOf({ rules, keptDaysHere }: PoolView): number {
   return Math.min(rules?.keptDays || Infinity, keptDaysHere || Infinity) * DAY_MS;
 }
 
@@ -54,8 +55,8 @@ function keptMsOf({ rules, keptDaysHere }: PoolView): number {
  * Returns when the pool must wake up, which is mostly when the next invite or message expires. `listedMs` is the time
  * at which the first message in the summary expires.
  */
-function dueMsOf(view: PoolView, nowMs: number, listedMs: number): number {
-  const keptMs = keptMsOf(view);
+function wakeTimeMsOf(view: PoolView, nowMs: number, listedMs: number): number {
+  const keptMs = retentionMsOf(view);
   const readMs = (view.entries.find(isTextOrFile)?.timeMs ?? Infinity) + keptMs;
   // The pool also wakes up periodically, to expire what the view does not show: older messages that are not loaded,
   // drawings, and other people's whispers.

@@ -69,10 +69,10 @@ export interface Summary {
 
 /** The view's format changes with the program, so only the version that has written a summary reads it. */
 const FORMAT = `2 ${VERSION}\n`;
-const BYTES = '$bytes';
+const BYTES_JSON_KEY = '$bytes';
 
 /** Chains only grow, so the total number of their entries tells whether any chain has changed. */
-export function basisOf(chains: Chains, pool: Ref, device: Bytes): string {
+export function summaryFingerprintOf(chains: Chains, pool: Ref, device: Bytes): string {
   const chain = chains.pool(pool);
   const { members = [], former = [] } = chain ? newestState(chain) : {};
   let count = (chain?.entries.length ?? 0) + Number(chains.isForked('pool', pool));
@@ -90,7 +90,12 @@ export function unopenedSummary(
 ): Summary {
   const [, id] = pool;
   return {
-    ...{ basis: basisOf(chains, pool, device), dueMs: 0, isUnopened: true, isMember: true },
+    ...{
+      basis: summaryFingerprintOf(chains, pool, device),
+      dueMs: 0,
+      isUnopened: true,
+      isMember: true,
+    },
     ...{ inStep: [], isLacking: true, memos: {} },
     view: {
       ...{ id: toHex(id), name: friendlyPoolName(id), hasInventedName: true },
@@ -107,7 +112,7 @@ export function unopenedSummary(
 export function encodeSummary(summary: Summary): Bytes {
   function replace(this: Record<string, unknown>, key: string, value: unknown) {
     const stored = this[key];
-    return stored instanceof Uint8Array ? { [BYTES]: toHex(stored) } : value;
+    return stored instanceof Uint8Array ? { [BYTES_JSON_KEY]: toHex(stored) } : value;
   }
   return utf8(FORMAT + JSON.stringify(summary, replace));
 }
@@ -115,10 +120,13 @@ export function encodeSummary(summary: Summary): Bytes {
 export function decodeSummary(row: Bytes): Summary | undefined {
   const text = new TextDecoder().decode(row);
   if (!text.startsWith(FORMAT)) return undefined;
-  const revive = (_: string, value: { [BYTES]?: string } | null) =>
-    typeof value?.[BYTES] === 'string' ? fromHex(value[BYTES]) : value;
+  const revive = (_: string, value: { [BYTES_JSON_KEY]?: string } | null) =>
+    typeof value?.[BYTES_JSON_KEY] === 'string' ? fromHex(value[BYTES_JSON_KEY]) : value;
   try {
-    return JSON.parse(text.slice(FORMAT.length), text.includes(BYTES) ? revive : undefined);
+    return JSON.parse(
+      text.slice(FORMAT.length),
+      text.includes(BYTES_JSON_KEY) ? revive : undefined,
+    );
   } catch {
     return undefined;
   }

@@ -1,6 +1,6 @@
 // Tests whether an entry is unread, from a pool's view.
 
-import { recordPlace } from '../../records/logs/entry-id.ts';
+import { positionOfEntry } from '../../records/logs/entry-id.ts';
 import type { Id } from '../../view/entries.ts';
 import type { PoolView } from '../../view/pool.ts';
 import { has } from './runs.ts';
@@ -8,6 +8,6 @@ import { has } from './runs.ts';
 /** Returns true if the entry is among the messages that the view's `unread` counts. */
 export function isUnread({ unreadRuns }: Pick<PoolView, 'unreadRuns'>, entryId: Id): boolean {
   if (unreadRuns === undefined) return false;
-  const [logKey, seq] = recordPlace(entryId);
+  const [logKey, seq] = positionOfEntry(entryId);
   return has(unreadRuns[logKey] ?? [], seq);
 }

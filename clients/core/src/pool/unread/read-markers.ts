@@ -5,7 +5,7 @@
 import type { PoolValues } from '../pool-values.ts';
 import { has, intersection, type Run, type Runs, withoutRun, withRun } from './runs.ts';
 
-const RUNS_HERE_MAX = 16;
+const READ_HERE_RUNS_MAX = 16;
 
 /**
  * [REC-11] Prefixes for log keys. After a device is restored, a record may move away and another may take its position,
@@ -79,7 +79,10 @@ export class ReadMarkers {
     const read = this.of(logKey);
     if (run[1] === 0 || read.some(([from, to]) => from <= run[0] && run[1] <= to)) return false;
     this.#runs.set(logKey, withRun(this.#marked(logKey), run));
-    this.readHere.set(logKey, withRun(this.readHere.get(logKey) ?? [], run).slice(-RUNS_HERE_MAX));
+    this.readHere.set(
+      logKey,
+      withRun(this.readHere.get(logKey) ?? [], run).slice(-READ_HERE_RUNS_MAX),
+    );
     for (const again of intersection(this.vacated(logKey), [run])) this.addReadAgain(logKey, again);
     this.#unshared.add(logKey);
     return true;

@@ -15,7 +15,7 @@ import {
 import type { StorePort } from '../../base/ports.ts';
 import { rowKeys } from '../../base/store/row-keys.ts';
 import { RECORD_LOGS_MAX } from '../../records/limits.ts';
-import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
+import { entryId, positionOfEntry } from '../../records/logs/entry-id.ts';
 import { type Runs, withRun } from './runs.ts';
 
 /** If a log has more runs than this, the oldest runs count as read after a restart. Each whisper is a separate run. */
@@ -35,7 +35,7 @@ const countsSchema = array(tuple(text(128), uint(), uint()), RECORD_LOGS_MAX);
 type RunsByLog = readonly (readonly [logKey: string, runs: Runs])[];
 
 /** The unread counts that releases up to 0.2.0 stored. Release 0.1.0 stored only the total. */
-export interface FormerCounts {
+export interface LegacyUnreadCounts {
   readonly total: number;
   readonly byLog: readonly (readonly [logKey: string, count: number, end: number])[];
 }
@@ -52,7 +52,7 @@ export async function loadUnread(store: StorePort, pool: Bytes) {
     read(rowKeys.pool(pool), totalSchema),
     read(rowKeys.unread(pool), countsSchema),
   ]);
-  const former: FormerCounts | undefined = counted && { total: counted.unread, byLog };
+  const former: LegacyUnreadCounts | undefined = counted && { total: counted.unread, byLog };
   const sorted = (logs: RunsByLog = []): RunsByLog =>
     logs.map(([key, runs]) => [key, runs.reduce(withRun, [])]);
   return {
@@ -84,10 +84,10 @@ export function absentRow(logs: RunsByLog): Bytes | undefined {
  * its newest entries, and the rest of the total to the newest remaining entries. `updates` has entry ids, oldest first.
  */
 export function countedEntries(
-  { total, byLog }: FormerCounts,
+  { total, byLog }: LegacyUnreadCounts,
   updates: readonly string[],
 ): string[] {
-  const places = updates.map(recordPlace);
+  const places = updates.map(positionOfEntry);
   const counted = new Set(
     byLog.flatMap(([logKey, count, end]) => {
       const seqs = places.filter(([key, seq]) => key === logKey && seq < end).map(([, seq]) => seq);

@@ -7,7 +7,7 @@ import { Soon } from '../../base/soon.ts';
 import { rowKeys } from '../../base/store/row-keys.ts';
 import type { RowWriter } from '../../base/store/row-writer.ts';
 import type { Position } from '../../records/logs/device-log.ts';
-import { entryId, recordPlace } from '../../records/logs/entry-id.ts';
+import { entryId, positionOfEntry } from '../../records/logs/entry-id.ts';
 import type { PoolLogs } from '../../records/logs/pool-logs.ts';
 import type { Entry } from '../../view/entries.ts';
 import type { PoolView } from '../../view/pool.ts';
@@ -17,7 +17,7 @@ import { has, intersection, type Run, type Runs, sizeOf, withoutRun, withRun } f
 import {
   absentRow,
   countedEntries,
-  type FormerCounts,
+  type LegacyUnreadCounts,
   loadUnread,
   unreadRow,
 } from './stored-unread.ts';
@@ -51,8 +51,8 @@ export class UnreadMessages {
   readonly #saveUnread: Soon;
   #isAbsentSaved = true;
   /** The counts that a release up to 0.2.0 stored, until `migrate` has found their messages. */
-  #former: FormerCounts | undefined;
-  #hasFormerRows = false;
+  #legacyCounts: LegacyUnreadCounts | undefined;
+  #hasLegacyRows = false;
   #view: UnreadView | undefined;
   #onScreen = false;
   #cancelSave: (() => void) | undefined;
@@ -66,7 +66,7 @@ export class UnreadMessages {
   /** Returns the same object until something changes. */
   view(): UnreadView {
     this.#view ??= {
-      unread: sizeOf([...this.#byLog.values()].flat()) + (this.#former?.total ?? 0),
+      unread: sizeOf([...this.#byLog.values()].flat()) + (this.#legacyCounts?.total ?? 0),
       ...(this.#byLog.size > 0 && { unreadRuns: Object.fromEntries(this.#byLog) }),
     };
     return this.#view;
@@ -80,14 +80,14 @@ export class UnreadMessages {
       for (const run of runs) this.#markers.addVacated(logKey, run);
     for (const [logKey, runs] of logs) this.#byLog.set(logKey, runs);
     for (const [logKey, runs] of absent) this.#absent.byLog.set(logKey, runs);
-    this.#former = former;
-    this.#hasFormerRows = former !== undefined;
+    this.#legacyCounts = former;
+    this.#hasLegacyRows = former !== undefined;
     this.#view = undefined;
     this.onReadMarkersChanged();
   }
 
   get needsMigration(): boolean {
-    return this.#former !== undefined;
+    return this.#legacyCounts !== undefined;
   }
 
   /**
@@ -95,9 +95,9 @@ export class UnreadMessages {
    * release has stored, oldest first.
    */
   migrate(entries: readonly Entry[]): void {
-    const former = this.#former;
+    const former = this.#legacyCounts;
     if (former === undefined) return;
-    this.#forgetFormer();
+    this.#forgetLegacyCounts();
     const updates = entries.filter(this.#deps.isNew).map(({ id }) => id);
     for (const id of countedEntries(former, updates)) this.#add(id);
   }
@@ -108,11 +108,11 @@ export class UnreadMessages {
    */
   add(entry: Entry | undefined, isHistory = false): void {
     if (entry === undefined || entry.kind === 'retracted') return;
-    const [logKey, seq] = recordPlace(entry.id);
+    const [logKey, seq] = positionOfEntry(entry.id);
     if (this.#absent.remove(logKey, [seq, seq + 1])) this.#onAbsentChanged();
     if (!this.#deps.isNew(entry)) return;
     // A message from before the join is marked as read, so that the user's other devices count it as read too.
-    if (isHistory) this.#read(logKey, [seq, seq + 1]);
+    if (isHistory) this.#markRead(logKey, [seq, seq + 1]);
     else this.#add(entry.id);
     if (!isHistory && !this.#onScreen) this.#saveUnread.request();
   }
@@ -137,7 +137,7 @@ export class UnreadMessages {
   }
 
   #add(id: string): void {
-    const [logKey, seq] = recordPlace(id);
+    const [logKey, seq] = positionOfEntry(id);
     if (this.#onScreen) this.#readUpTo(logKey, [seq, seq + 1]);
     if (!has(this.#markers.of(logKey), seq))
       this.#set(logKey, withRun(this.#byLog.get(logKey) ?? [], [seq, seq + 1]));
@@ -161,7 +161,7 @@ export class UnreadMessages {
    */
   onReplaced([logKey, seq]: Position, copies: readonly Position[]): void {
     if (!this.#markers.vacate(logKey, seq)) return;
-    for (const [key, at] of copies) this.#read(key, [at, at + 1]);
+    for (const [key, at] of copies) this.#markRead(key, [at, at + 1]);
     this.#saveSoon();
   }
 
@@ -189,8 +189,8 @@ export class UnreadMessages {
   }
 
   markShown(entryIds: readonly string[]): void {
-    for (const [logKey, seq] of entryIds.map(recordPlace)) {
-      if (has(this.#byLog.get(logKey) ?? [], seq)) this.#read(logKey, [seq, seq + 1]);
+    for (const [logKey, seq] of entryIds.map(positionOfEntry)) {
+      if (has(this.#byLog.get(logKey) ?? [], seq)) this.#markRead(logKey, [seq, seq + 1]);
     }
   }
 
@@ -209,7 +209,7 @@ export class UnreadMessages {
    * until the user opens the pool again on the device that wrote it.
    */
   markLogs(logKeys: readonly string[]): void {
-    for (const logKey of logKeys) this.#read(logKey, [0, this.#lengthOf(logKey)]);
+    for (const logKey of logKeys) this.#markRead(logKey, [0, this.#lengthOf(logKey)]);
   }
 
   #lengthOf(logKey: string): number {
@@ -217,10 +217,10 @@ export class UnreadMessages {
   }
 
   markAll(): void {
-    if (this.#former !== undefined) this.#forgetFormer();
+    if (this.#legacyCounts !== undefined) this.#forgetLegacyCounts();
     const logs = this.#deps.logs();
     for (const { key, length } of logs.logs())
-      if (!logs.isSecond(key)) this.#read(key, [0, length]);
+      if (!logs.isSecond(key)) this.#markRead(key, [0, length]);
     // The remaining unread runs are marked too, because whispers are in second logs, and the newest messages may be
     // shown before they are stored.
     for (const [logKey, runs] of this.#byLog) for (const run of runs) this.#readUpTo(logKey, run);
@@ -231,7 +231,7 @@ export class UnreadMessages {
    * unread when they arrive.
    */
   #readUpTo(logKey: string, [from, to]: Run): void {
-    this.#read(logKey, [this.#deps.logs().looseAt([logKey, to - 1]) ? from : 0, to]);
+    this.#markRead(logKey, [this.#deps.logs().looseAt([logKey, to - 1]) ? from : 0, to]);
   }
 
   /**
@@ -286,7 +286,7 @@ export class UnreadMessages {
     return undefined;
   }
 
-  #read(logKey: string, run: Run): void {
+  #markRead(logKey: string, run: Run): void {
     for (const shown of this.#absent.of(logKey).reduce(withoutRun, [run]))
       if (this.#markers.add(logKey, shown)) this.#saveSoon();
     this.remove(logKey, run);
@@ -299,8 +299,8 @@ export class UnreadMessages {
     this.#changed();
   }
 
-  #forgetFormer(): void {
-    this.#former = undefined;
+  #forgetLegacyCounts(): void {
+    this.#legacyCounts = undefined;
     this.#changed();
   }
 
@@ -335,8 +335,8 @@ export class UnreadMessages {
         }),
       );
     }
-    if (this.#hasFormerRows && this.#former === undefined) {
-      this.#hasFormerRows = false;
+    if (this.#hasLegacyRows && this.#legacyCounts === undefined) {
+      this.#hasLegacyRows = false;
       for (const key of [rowKeys.pool(pool), rowKeys.unread(pool)]) {
         writes.push(writer.put(key, undefined));
       }

@@ -110,11 +110,11 @@ export class EarlyRecords {
     const records = page.map(({ record }) => {
       return { ...record, arrivedMs: arrivalOf(this.#deps, record.header) };
     });
-    return this.#join(records) ? 'added' : 'refused';
+    return this.#mergePage(records) ? 'added' : 'refused';
   }
 
   /** Adds a valid page before or after the early records of its log. Returns false if the page has nothing new. */
-  #join(page: readonly StoredRecord[]): boolean {
+  #mergePage(page: readonly StoredRecord[]): boolean {
     const logKey = page[0]?.logKey ?? '';
     const log = this.#deps.log(logKey);
     const stored = log?.length ?? 0;

@@ -11,7 +11,7 @@ export function entryPrefix(logKey: string): string {
 }
 
 /** Returns the position of the record that an entry shows. Entries that come from the pool's chain have no record. */
-export function recordPlace(entry: string): Position {
+export function positionOfEntry(entry: string): Position {
   const [device, incarnation, digits] = entry.split('-');
   return [`${device}/${incarnation}`, Number(digits)];
 }

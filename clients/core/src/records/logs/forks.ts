@@ -59,7 +59,11 @@ export class Forks {
   async sharedCount(logKey: string, end: End): Promise<number> {
     const row = await this.#deps.platform.store.get(this.#keyOf(logKey));
     const known = row && decodeCbor(row, rowSchema, ROW_BYTES_MAX);
-    if (known?.ok && equalBytes(known.value.end, end.id) && (await this.#has(logKey, known.value)))
+    if (
+      known?.ok &&
+      equalBytes(known.value.end, end.id) &&
+      (await this.#storesRecordAt(logKey, known.value))
+    )
       return known.value.count;
     this.#searches.set(logKey, { end });
     return 0;
@@ -82,7 +86,11 @@ export class Forks {
       const reached = { count: seq + 1, id: recordHash(signed.value.headerBytes) };
       const { branch, end } = search;
       const goesOn = branch !== undefined && equalBytes(branch.reached.id, previous);
-      if (!goesOn && ((await this.#has(logKey, reached)) || !(await this.#has(logKey, before))))
+      if (
+        !goesOn &&
+        ((await this.#storesRecordAt(logKey, reached)) ||
+          !(await this.#storesRecordAt(logKey, before)))
+      )
         continue;
       const shared = goesOn ? branch.shared : before;
       search.branch = { shared, reached };
@@ -96,7 +104,7 @@ export class Forks {
     return found;
   }
 
-  async #has(logKey: string, { count, id }: End): Promise<boolean> {
+  async #storesRecordAt(logKey: string, { count, id }: End): Promise<boolean> {
     const [last] =
       count === 0 ? [{ id: NO_RECORD }] : await this.#deps.read(logKey, count - 1, count);
     return last !== undefined && equalBytes(last.id, id);

@@ -21,7 +21,7 @@ export interface End {
 export const EMPTY_END: End = { count: 0, id: NO_RECORD };
 
 /** Equal to EMPTY_END in value, but permanent: `OwnLog` tells them apart by identity, and begins a new log. */
-const EMPTIED: End = { ...EMPTY_END };
+const PERMANENT_EMPTY_END: End = { ...EMPTY_END };
 
 /** Converts an end into the form in which statements and rulings name it. */
 export function entryOf([logKey, { count, id }]: readonly [string, End]): DeviceLogEnd {
@@ -63,7 +63,7 @@ interface Ruling extends End {
   readonly keeps: boolean;
 }
 
-function furthest(end: End, rulings: readonly Ruling[]): End {
+function furthestKeptEnd(end: End, rulings: readonly Ruling[]): End {
   return rulings.reduce((a, b) => (b.keeps && b.count > a.count ? b : a), end);
 }
 
@@ -75,7 +75,7 @@ export class LogEnds {
    * The records that a device wrote again in another log after renewing its keys, as `FORMER_DEVICE/RECORD_ID`. A
    * `closed` record among them no longer ends its logs, because the device's store had been rolled back.
    */
-  readonly #movedLater = new Set<string>();
+  readonly #movedAfterRenewal = new Set<string>();
   /**
    * The rulings, by the log that they are about, and then by the log that contains them and by whether they keep or
    * disown. Each inner key has only the ruling that covers the most records.
@@ -117,7 +117,7 @@ export class LogEnds {
     const former = this.#deps.formerOf(device);
     if (former === undefined) return false;
     const before = this.closingOf(former);
-    for (const id of ids) this.#movedLater.add(`${former}/${toHex(id)}`);
+    for (const id of ids) this.#movedAfterRenewal.add(`${former}/${toHex(id)}`);
     return this.closingOf(former) !== before;
   }
 
@@ -128,7 +128,9 @@ export class LogEnds {
   closingOf(device: string): Closing | undefined {
     const closing = this.#closed.get(device);
     if (closing === undefined || this.#deps.isRenewedTwice(device)) return undefined;
-    return this.#movedLater.has(`${device}/${toHex(closing.record.id)}`) ? undefined : closing;
+    return this.#movedAfterRenewal.has(`${device}/${toHex(closing.record.id)}`)
+      ? undefined
+      : closing;
   }
 
   /** Returns true if a log was closed, but may grow again. */
@@ -162,8 +164,8 @@ export class LogEnds {
     // A log that no statement names may grow again when its author has joined again, unless a ruling has disowned the
     // log.
     const inChain =
-      this.#deps.chainEndOf(logKey) ?? (this.isDisowned(logKey) ? EMPTIED : undefined);
-    return inChain && furthest(inChain, this.#rulingsOn(logKey));
+      this.#deps.chainEndOf(logKey) ?? (this.isDisowned(logKey) ? PERMANENT_EMPTY_END : undefined);
+    return inChain && furthestKeptEnd(inChain, this.#rulingsOn(logKey));
   }
 
   /** Returns true if a ruling has disowned the log, declaring all records beyond its end to be a thief's. */
@@ -188,7 +190,7 @@ export class LogEnds {
   #disownedEndOf(logKey: string): End | undefined {
     const rulings = this.#validRulingsOn(logKey);
     const removal = rulings.some(({ keeps }) => !keeps) && this.#deps.removalOf(logKey);
-    return removal ? furthest(removal.replaced, rulings) : undefined;
+    return removal ? furthestKeptEnd(removal.replaced, rulings) : undefined;
   }
 
   /** Returns the logs that some ruling is about, whether or not they are stored here. */
@@ -218,8 +220,8 @@ export class LogEnds {
     const isOwn = ({ record }: Ruling) =>
       userOf(record.header.device) === userOf(logIdOf(logKey)[0]);
     const remaining = rulings.filter((it) => !(it.keeps && isEarlier(it) && isOwn(it)));
-    const { count } = furthest(chainEndOf(logKey) ?? EMPTY_END, remaining);
-    const isShorter = count < furthest(removal.replaced, rulings).count;
+    const { count } = furthestKeptEnd(chainEndOf(logKey) ?? EMPTY_END, remaining);
+    const isShorter = count < furthestKeptEnd(removal.replaced, rulings).count;
     return isShorter ? remaining.filter((it) => it.keeps || !isEarlier(it)) : remaining;
   }
 

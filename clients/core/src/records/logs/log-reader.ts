@@ -7,7 +7,7 @@ import type { Position, StoredRecord } from './device-log.ts';
 import type { KeptBodies } from './kept-bodies.ts';
 import type { Summaries } from './log-summaries.ts';
 import type { PoolLog } from './pool-log.ts';
-import { type PlacedOffer, type Tag, tagOf } from './record-index.ts';
+import { type FileOfferPosition, type Tag, tagOf } from './record-index.ts';
 import { secondBodyOf } from './second-body.ts';
 
 export interface LogReaderDeps {
@@ -21,7 +21,7 @@ export interface LogReaderDeps {
 export class LogReader {
   readonly #deps: LogReaderDeps;
   /** The logs known to have whiteboard records. Only for these does `showOlder` spend an index lookup to skip them. */
-  readonly #withBoard = new Set<string>();
+  readonly #logsWithWhiteboard = new Set<string>();
 
   constructor(deps: LogReaderDeps) {
     this.#deps = deps;
@@ -47,7 +47,7 @@ export class LogReader {
    * has been read.
    */
   async showOlder(logKey: string, from: number, to: number): Promise<readonly StoredRecord[]> {
-    if (!this.#withBoard.has(logKey)) return this.readAndShow(logKey, from, to);
+    if (!this.#logsWithWhiteboard.has(logKey)) return this.readAndShow(logKey, from, to);
     return (await this.#logOf(logKey)?.readWithout('board', logKey, from, to, this.show)) ?? [];
   }
 
@@ -123,7 +123,7 @@ export class LogReader {
   }
 
   /** Adds or removes the `settled` tag of these file offers. */
-  async settle(offers: readonly PlacedOffer[], isSettled: boolean): Promise<void> {
+  async settle(offers: readonly FileOfferPosition[], isSettled: boolean): Promise<void> {
     await Promise.all(this.#deps.logs.map((log) => log.settle(offers, isSettled)));
   }
 
@@ -157,7 +157,7 @@ export class LogReader {
   readonly show = (records: readonly StoredRecord[], isShown = (_: StoredRecord) => true): void => {
     const { bodies, onRead } = this.#deps;
     for (const { header, logKey } of records)
-      if (header.kind === 'board') this.#withBoard.add(logKey);
+      if (header.kind === 'board') this.#logsWithWhiteboard.add(logKey);
     const counts = (record: StoredRecord) => bodies.add(record) || record.wire.body === undefined;
     onRead(records.filter((record) => counts(record) && isShown(record)));
   };

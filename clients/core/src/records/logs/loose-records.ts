@@ -279,11 +279,11 @@ export class LooseRecords {
 
   #remember(record: StoredRecord): void {
     const before = this.#byLog.get(record.logKey)?.get(record.header.seq);
-    if (before !== undefined) this.#count(before, -1);
+    if (before !== undefined) this.#accountBytes(before, -1);
     const loose = { record, author: this.#authorOf(record), about: messageOf(record) };
     const log = this.#byLog.get(record.logKey) ?? new Map<number, Loose>();
     this.#byLog.set(record.logKey, log.set(record.header.seq, loose));
-    this.#count(loose, 1);
+    this.#accountBytes(loose, 1);
   }
 
   #forget({ logKey, header }: StoredRecord): void {
@@ -293,10 +293,10 @@ export class LooseRecords {
     log.delete(header.seq);
     this.#unconfirmed.delete([logKey, header.seq].join());
     if (log.size === 0) this.#byLog.delete(logKey);
-    this.#count(loose, -1);
+    this.#accountBytes(loose, -1);
   }
 
-  #count({ record, author }: Loose, sign: 1 | -1): void {
+  #accountBytes({ record, author }: Loose, sign: 1 | -1): void {
     this.#bytes += sign * sizeOf(record);
     this.#bytesOf.set(author, (this.#bytesOf.get(author) ?? 0) + sign * sizeOf(record));
   }

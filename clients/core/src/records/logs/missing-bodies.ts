@@ -94,7 +94,7 @@ export class MissingBodies {
     this.#first = undefined;
     const isPrivate = this.#deps.isPrivate(record);
     // No device sends the bodies from other people's private chat, but release 0.3.0 saved them as awaited.
-    if (isPrivate) this.#endWait(id);
+    if (isPrivate) this.#stopAwaiting(id);
     if (!isNew || !kindPropertiesOf(record.header).hasReceipts || isPrivate) return;
     this.#awaited.set(id, position);
     this.#changed(this.#deps.writer.put(this.#rowKey(id), encodeCbor(position)));
@@ -103,7 +103,7 @@ export class MissingBodies {
   delete(id: Bytes): void {
     if (this.#all.size === 0 || !this.#all.delete(toHex(id))) return;
     this.#first = undefined;
-    this.#endWait(toHex(id));
+    this.#stopAwaiting(toHex(id));
   }
 
   /** Forgets the missing bodies of a log from seq `length` on, because those records no longer count. */
@@ -120,11 +120,11 @@ export class MissingBodies {
   giveUp(ids: readonly Bytes[], isItsLog: (logKey: string) => boolean): void {
     for (const id of ids.map(toHex)) {
       const [logKey] = this.#awaited.get(id) ?? [];
-      if (logKey !== undefined && isItsLog(logKey)) this.#endWait(id);
+      if (logKey !== undefined && isItsLog(logKey)) this.#stopAwaiting(id);
     }
   }
 
-  #endWait(id: string): void {
+  #stopAwaiting(id: string): void {
     if (this.#awaited.delete(id)) this.#changed(this.#deps.writer.put(this.#rowKey(id), undefined));
   }
 

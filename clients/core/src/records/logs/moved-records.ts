@@ -14,7 +14,7 @@ export class MovedRecords {
   /** The ids (hex) of the devices that have moved records, including those devices' former ids. */
   readonly #devices = new Set<string>();
   /** The former ids (hex) that have several copies. */
-  readonly #doubled = new Set<string>();
+  readonly #idsWithSeveralCopies = new Set<string>();
   readonly #newIds: Bytes[] = [];
   readonly #idsOf: (device: string) => readonly string[];
 
@@ -37,14 +37,14 @@ export class MovedRecords {
       this.#formerIds.set(copy.join('/'), id);
       const copies = [...(this.#copies.get(id) ?? []), copy];
       this.#copies.set(id, copies);
-      if (copies.length > 1) this.#doubled.add(id);
+      if (copies.length > 1) this.#idsWithSeveralCopies.add(id);
       return [[id, copy] as const];
     });
   }
 
   /** Returns the positions of the copies, for each record that has several copies. */
   get doubled(): readonly (readonly Position[])[] {
-    return [...this.#doubled].map((id) => this.#copies.get(id) ?? []);
+    return [...this.#idsWithSeveralCopies].map((id) => this.#copies.get(id) ?? []);
   }
 
   /** Returns the former ids that were added since the last call. */

@@ -73,7 +73,7 @@ export class OwnLog {
       const current = key === this.#stored.ownKey;
       const log = this.#stored.byKey.get(key) ?? emptyLog(header.device, header.incarnation);
       const from = conflictAt(log, record);
-      const isBeyondClosing = isFormer && this.#isBeyondClosing(record);
+      const isBeyondClosing = isFormer && this.#isBeyondClosedEnd(record);
       if (from === undefined || (!current && !isBeyondClosing && from === log.length)) continue;
       if (!(await isSignatureValid)) continue;
       await this.#moveRecords(log, from, current ? this.#createIncarnation() : this.#incarnation);
@@ -82,7 +82,7 @@ export class OwnLog {
     return undefined;
   }
 
-  #isBeyondClosing({ logKey, signed }: ReceivedRecord): boolean {
+  #isBeyondClosedEnd({ logKey, signed }: ReceivedRecord): boolean {
     const end = this.#deps.isClosed(logKey) && this.#deps.recordContext().endOf(logKey);
     return end ? signed.header.seq >= end.count : false;
   }

@@ -17,7 +17,7 @@ import { LooseRecords } from './loose-records.ts';
 import { OwnLog } from './own-log.ts';
 import type { IsFromAuthor, PoolLogDeps, RecordSource, RecordsResult } from './pool-log-deps.ts';
 import { ReceivedRecords } from './received-records.ts';
-import { type PlacedOffer, type Tag, tagOf } from './record-index.ts';
+import { type FileOfferPosition, type Tag, tagOf } from './record-index.ts';
 import { StoredLogs, type StoreRows } from './stored-logs.ts';
 import { VouchedRecords } from './vouched-records.ts';
 
@@ -34,7 +34,7 @@ export class PoolLog {
   readonly #vouched: VouchedRecords;
   readonly #queue = new SerialQueue();
   /** New appends wait for this promise before they join `#queue`, so that other work can run between groups of them. */
-  #queued: Promise<unknown> = Promise.resolve();
+  #appendGate: Promise<unknown> = Promise.resolve();
   #appends = 0;
 
   constructor(deps: PoolLogDeps) {
@@ -77,7 +77,7 @@ export class PoolLog {
     to: number,
     use?: OnRecordsRead,
   ): Promise<readonly StoredRecord[]> {
-    return this.#reading(async () => {
+    return this.#enqueueRead(async () => {
       const log = this.log(logKey);
       return log === undefined ? [] : this.#stored.read(log, from, to);
     }, use);
@@ -85,7 +85,7 @@ export class PoolLog {
 
   /** [CLI-40] Works like `read`, and also makes sure that the signature of each record is verified. */
   readVerified(logKey: string, from: number, to: number): Promise<readonly StoredRecord[]> {
-    return this.#reading(async () => {
+    return this.#enqueueRead(async () => {
       const log = this.log(logKey);
       if (log === undefined) return [];
       const records = await this.#stored.read(log, from, to);
@@ -99,7 +99,7 @@ export class PoolLog {
    * of the result shows how far back the log has been read, and may have the tag.
    */
   readWithout(tag: Tag, logKey: string, from: number, to: number, use: OnRecordsRead) {
-    return this.#reading(async () => {
+    return this.#enqueueRead(async () => {
       const log = this.log(logKey);
       if (log === undefined || to <= from) return [];
       const start = Math.floor((to - 1) / 1000) * 1000;
@@ -107,7 +107,7 @@ export class PoolLog {
       const wanted = positionsIn(logKey, start, to)
         .filter(([, seq]) => seq === start || !tagged.has(seq))
         .slice(from - to);
-      const records = await this.#at(wanted);
+      const records = await this.#recordsAt(wanted);
       // If rows are missing, the range is read with `read`, which repairs a log whose rows are damaged.
       return records.length === wanted.length ? records : this.#stored.read(log, from, to);
     }, use);
@@ -123,12 +123,12 @@ export class PoolLog {
 
   /** Returns the stored records at these positions, whether they are in their logs or loose. */
   readAt(positions: readonly Position[], use?: OnRecordsRead): Promise<readonly StoredRecord[]> {
-    return this.#reading(() => this.#at(positions), use);
+    return this.#enqueueRead(() => this.#recordsAt(positions), use);
   }
 
   /** Returns the record with this id and its edits. An outdated index may yield other records too. */
   find(id: Bytes): Promise<readonly StoredRecord[]> {
-    return this.#reading(async () => this.#at(await this.#find(id)));
+    return this.#enqueueRead(async () => this.#recordsAt(await this.#find(id)));
   }
 
   async #find(id: Bytes): Promise<readonly Position[]> {
@@ -170,7 +170,7 @@ export class PoolLog {
   }
 
   /** [FILE-26] Sets whether these file offers are settled: they need no more work, so the next start skips them. */
-  settle(offers: readonly PlacedOffer[], isSettled: boolean): Promise<void> {
+  settle(offers: readonly FileOfferPosition[], isSettled: boolean): Promise<void> {
     const stored = offers.filter(({ position: [key, seq] }) => seq < (this.log(key)?.length ?? 0));
     const rows = stored.flatMap((offer) => this.#stored.index.settling(offer, isSettled));
     return rows.length === 0 ? Promise.resolve() : this.#queue.run(() => this.#stored.write(rows));
@@ -182,7 +182,7 @@ export class PoolLog {
 
   /** Adds one page of records to the index, if the index lacks any records. */
   async indexPage(use: OnRecordsRead): Promise<void> {
-    await this.#reading(async () => {
+    await this.#enqueueRead(async () => {
       const log = this.#stored.unindexed();
       return log === undefined ? [] : this.#stored.indexPage(log);
     }, use);
@@ -198,14 +198,14 @@ export class PoolLog {
       if (record === undefined) throw new Error('no record was created');
       return record;
     };
-    const written = this.#queued.then(() => this.#queue.run(write));
-    if (++this.#appends % APPENDS_PER_TURN === 0) this.#queued = written.then(nothing, nothing);
+    const written = this.#appendGate.then(() => this.#queue.run(write));
+    if (++this.#appends % APPENDS_PER_TURN === 0) this.#appendGate = written.then(nothing, nothing);
     return written;
   }
 
   /** Appends these records in one write. */
   appendAll(contents: readonly RecordContent[], store: StoreRows): Promise<unknown> {
-    return this.#queued.then(() => this.#queue.run(() => this.#own.write(contents, store)));
+    return this.#appendGate.then(() => this.#queue.run(() => this.#own.write(contents, store)));
   }
 
   /**
@@ -240,7 +240,7 @@ export class PoolLog {
   moveAllAfter(ids: readonly Bytes[]): Promise<readonly DeviceLog[]> {
     return this.#queue.run(async () => {
       const found = await Promise.all(ids.map((id) => this.#stored.index.find(id)));
-      return this.#own.moveAllAfter(await this.#at(found.flat()));
+      return this.#own.moveAllAfter(await this.#recordsAt(found.flat()));
     });
   }
 
@@ -263,7 +263,7 @@ export class PoolLog {
   ): Promise<void> {
     return this.#deleteFound(async () => {
       const found = id === undefined ? [] : await this.#find(id);
-      return (await this.#at([...positions, ...found])).filter(isDeleted);
+      return (await this.#recordsAt([...positions, ...found])).filter(isDeleted);
     });
   }
 
@@ -287,7 +287,7 @@ export class PoolLog {
   restoreBodies(id: Bytes, isMissing: (record: StoredRecord) => boolean): Promise<void> {
     return this.#queue.run(async () => {
       const { index } = this.#stored;
-      for (const record of (await this.#at(await index.find(id))).filter(isMissing)) {
+      for (const record of (await this.#recordsAt(await index.find(id))).filter(isMissing)) {
         await this.#stored.replace(record, {});
         await this.#stored.write(index.rowsOf(record));
       }
@@ -327,15 +327,15 @@ export class PoolLog {
 
   /** Resolves once all work that was started before the call is done. */
   settled(): Promise<unknown> {
-    return this.#queued.then(() => this.#queue.settled());
+    return this.#appendGate.then(() => this.#queue.settled());
   }
 
-  async #at(positions: readonly Position[]): Promise<readonly StoredRecord[]> {
+  async #recordsAt(positions: readonly Position[]): Promise<readonly StoredRecord[]> {
     const stored = await this.#stored.at(positions);
     return positions.flatMap((position, at) => stored[at] ?? this.loose.at(position) ?? []);
   }
 
-  #reading(
+  #enqueueRead(
     read: () => Promise<readonly StoredRecord[]>,
     use?: OnRecordsRead,
   ): Promise<readonly StoredRecord[]> {

@@ -94,7 +94,7 @@ export class PoolLogs {
       bodies,
       onRead: (records) => {
         deps.onRead(records);
-        this.#readEnds(records);
+        this.#updateEndsFrom(records);
       },
     });
     this.messages = new MessageRecords(this.reader, this.#second, this.#moved);
@@ -134,7 +134,7 @@ export class PoolLogs {
         bodies.add(record, true);
         if (how === 'export' || how === 'joined') deps.onRead([record]);
         else deps.onStored(record, wasEarly);
-        this.#readEnds([record]);
+        this.#updateEndsFrom([record]);
       },
       disowns: (record) => this.ends.disowns(record),
       onLooseJudged: () => deps.onEndsChanged(true),
@@ -247,7 +247,7 @@ export class PoolLogs {
     await this.addFromPeer([]).catch(this.#deps.onWriteFailed);
   }
 
-  #readEnds(records: readonly StoredRecord[]): void {
+  #updateEndsFrom(records: readonly StoredRecord[]): void {
     if (records.filter((record) => this.ends.add(record)).length > 0) this.#enforcer.apply();
   }
 

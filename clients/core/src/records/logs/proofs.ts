@@ -37,7 +37,7 @@ export interface Claim {
 const ID_DIGITS = 16;
 
 /** Returns undefined if the records show no fault in this pool. */
-export function claimOf(pool: Bytes, { signer, records }: Proof): Claim | undefined {
+export function faultClaimedBy(pool: Bytes, { signer, records }: Proof): Claim | undefined {
   const signed = records.flatMap((record) => {
     const decoded = decodeAnyRecord(record);
     return decoded.ok && equalBytes(decoded.value.header.pool, pool) ? [decoded.value] : [];

@@ -116,7 +116,7 @@ export class ReceivedRecords {
       } else if (!signatures[at]) {
         refused.push('RECORD_SIGNATURE');
       } else {
-        const record = this.#asKept(this.#recordOf(signed, wire, logKey));
+        const record = this.#withoutUnwantedBody(this.#recordOf(signed, wire, logKey));
         setNewest(log, record);
         grown.set(logKey, log);
         stored.push(record);
@@ -170,7 +170,7 @@ export class ReceivedRecords {
       setNewest(log, record);
       records.push(record);
     }
-    const kept = records.map((record) => this.#asKept(record));
+    const kept = records.map((record) => this.#withoutUnwantedBody(record));
     await this.#stored.append(kept, [row]);
     return kept;
   }
@@ -182,7 +182,7 @@ export class ReceivedRecords {
     await this.#loose.release(records);
   }
 
-  #asKept(record: StoredRecord): StoredRecord {
+  #withoutUnwantedBody(record: StoredRecord): StoredRecord {
     const isKept = record.wire.body === undefined || this.#deps.keepsBody(record);
     return isKept ? record : { ...record, wire: { record: record.wire.record } };
   }

@@ -42,7 +42,7 @@ export type Tag =
   | 'poll'
   | `root-${string}`;
 
-export interface PlacedOffer {
+export interface FileOfferPosition {
   readonly position: Position;
   readonly root: Bytes;
 }
@@ -145,7 +145,10 @@ export class RecordIndex {
   }
 
   /** Returns the rows that replace an offer's tag `file` with `settled`, or the other way round. */
-  settling({ position: [logKey, seq], root }: PlacedOffer, isSettled: boolean): readonly Row[] {
+  settling(
+    { position: [logKey, seq], root }: FileOfferPosition,
+    isSettled: boolean,
+  ): readonly Row[] {
     const rows: Row[] = [
       [this.#keys.tag('file', logKey, seq), isSettled ? undefined : TAG_ROW],
       [this.#keys.tag('settled', logKey, seq), isSettled ? TAG_ROW : undefined],

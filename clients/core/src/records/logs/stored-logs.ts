@@ -52,13 +52,13 @@ export class StoredLogs {
   async load(): Promise<void> {
     await this.index.load();
     for (const log of await this.rows.load()) {
-      this.#keep(log);
+      this.#register(log);
       if (log.newest === undefined) await this.#cutAtGap(log);
       if (log.newest !== undefined) this.#advanceClock(log.newest);
     }
   }
 
-  #keep(log: DeviceLog): void {
+  #register(log: DeviceLog): void {
     if (this.byKey.get(log.key) === log) return;
     this.byKey.set(log.key, log);
     const device = deviceOf(log.key);
@@ -178,7 +178,7 @@ export class StoredLogs {
     others: readonly Row[] = [],
     store?: StoreRows,
   ): Promise<void> {
-    await this.#index(
+    await this.#writeWithIndex(
       records,
       [...others, ...records.flatMap((it) => this.rows.rowsOf(it))],
       store,
@@ -186,7 +186,7 @@ export class StoredLogs {
     for (const record of records) {
       const { device, incarnation } = record.header;
       const log = this.byKey.get(record.logKey) ?? emptyLog(device, incarnation);
-      this.#keep(log);
+      this.#register(log);
       setNewest(log, record);
       this.#advanceClock(record);
     }
@@ -201,11 +201,11 @@ export class StoredLogs {
   async indexPage(log: DeviceLog): Promise<readonly StoredRecord[]> {
     const from = this.#indexedLength(log);
     const records = await this.read(log, from, from + RECORDS_PER_READ);
-    await this.#index(records, []);
+    await this.#writeWithIndex(records, []);
     return records;
   }
 
-  async #index(
+  async #writeWithIndex(
     records: readonly StoredRecord[],
     others: readonly Row[],
     store: StoreRows = (rows) => this.write(rows),

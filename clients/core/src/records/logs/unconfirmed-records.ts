@@ -19,7 +19,7 @@ export interface UnconfirmedRecordsDeps extends ForksDeps {
   undo(record: StoredRecord): Promise<void>;
 }
 
-interface Tail {
+interface UnconfirmedTail {
   readonly from: number;
   readonly isDisowned: boolean;
   /**
@@ -33,9 +33,9 @@ interface Tail {
 export class UnconfirmedRecords {
   readonly #deps: UnconfirmedRecordsDeps;
   /** For each log key, the unconfirmed part at the end of that log. */
-  readonly #tails = new Map<string, Tail>();
+  readonly #tails = new Map<string, UnconfirmedTail>();
   /** For each log key, the end against which the log was last checked. */
-  readonly #checked = new Map<string, string>();
+  readonly #lastCheckedEnds = new Map<string, string>();
   readonly #forks: Forks;
 
   constructor(deps: UnconfirmedRecordsDeps) {
@@ -54,7 +54,7 @@ export class UnconfirmedRecords {
    */
   async followBranches(wires: readonly WireRecord[]): Promise<boolean> {
     const found = await this.#forks.follow(wires);
-    for (const logKey of found) this.#checked.delete(logKey);
+    for (const logKey of found) this.#lastCheckedEnds.delete(logKey);
     return found.length > 0;
   }
 
@@ -80,16 +80,16 @@ export class UnconfirmedRecords {
     const { ends } = this.#deps;
     const changed: Position[] = [];
     for (const log of [...this.#deps.logs()]) {
-      const end = ends.endOf(log.key) ?? (await this.#endInTime(log));
+      const end = ends.endOf(log.key) ?? (await this.#endAtRevocation(log));
       const isDisowned = end !== undefined && ends.isDisowned(log.key);
       const standing = end === undefined ? '' : `${end.count} ${ends.shownEndOf(log.key)?.count}`;
-      if (standing === (this.#checked.get(log.key) ?? '')) continue;
+      if (standing === (this.#lastCheckedEnds.get(log.key) ?? '')) continue;
       const before = this.#tails.get(log.key);
       this.#forks.forget(log.key);
       const tail = end && (await this.#readTail(log, end, isDisowned));
       if (tail === undefined) this.#tails.delete(log.key);
       else this.#tails.set(log.key, tail);
-      this.#checked.set(log.key, standing);
+      this.#lastCheckedEnds.set(log.key, standing);
       const from = Math.min(before?.from ?? Infinity, tail?.from ?? Infinity);
       if (before?.hasContent || tail?.hasContent) changed.push([log.key, from]);
     }
@@ -101,7 +101,7 @@ export class UnconfirmedRecords {
    * there is no such record. Other devices already refuse those records, but the chain may end a lost device's logs
    * much later, or never.
    */
-  async #endInTime({ key, length, newest }: DeviceLog): Promise<End | undefined> {
+  async #endAtRevocation({ key, length, newest }: DeviceLog): Promise<End | undefined> {
     const { isTooLate, read } = this.#deps;
     if (newest === undefined || !isTooLate(newest)) return undefined;
     let { header } = newest;
@@ -117,7 +117,11 @@ export class UnconfirmedRecords {
     if (length <= this.from(logKey)) this.#tails.delete(logKey);
   }
 
-  async #readTail(log: DeviceLog, end: End, isDisowned: boolean): Promise<Tail | undefined> {
+  async #readTail(
+    log: DeviceLog,
+    end: End,
+    isDisowned: boolean,
+  ): Promise<UnconfirmedTail | undefined> {
     const { key, length } = log;
     if (length < end.count) return undefined;
     const [last] = end.count === 0 ? [] : await this.#deps.read(key, end.count - 1, end.count);

@@ -27,8 +27,8 @@ const ROW_BYTES_MAX = 256;
  */
 const spanSchema = map({ v: oneOf(1), from: uint(), to: uint() }, { spoiled: oneOf(1) });
 type Span = SchemaType<typeof spanSchema>;
-const NONE: Span = { v: 1, from: 0, to: 0 };
-const ALL: Span = { v: 1, from: 0, to: Number.MAX_SAFE_INTEGER };
+const EMPTY_SPAN: Span = { v: 1, from: 0, to: 0 };
+const WHOLE_LOG_SPAN: Span = { v: 1, from: 0, to: Number.MAX_SAFE_INTEGER };
 
 export class VouchedRecords {
   readonly #deps: PoolLogDeps;
@@ -72,7 +72,7 @@ export class VouchedRecords {
     const due = records.filter(({ header }) => span.from <= header.seq && header.seq < span.to);
     if (due[0] === undefined) return true;
     if ((await this.#firstInvalid(due)) !== undefined) {
-      await this.#cut(log, span);
+      await this.#cutAtInvalidSignature(log, span);
       return false;
     }
     const [from, to] = [due[0].header.seq, due[0].header.seq + due.length];
@@ -110,7 +110,7 @@ export class VouchedRecords {
   }
 
   /** Cuts the log to what it would be if each signature had been verified on arrival, and asks other devices for the rest. */
-  async #cut(log: DeviceLog, span: Span): Promise<void> {
+  async #cutAtInvalidSignature(log: DeviceLog, span: Span): Promise<void> {
     logOf(this.#deps.platform, 'records').warn('A stored record has an invalid signature.');
     await this.#stored.write([this.#set(log.key, { ...span, spoiled: 1 })]);
     for (let from = span.from; from < log.length; from += RECORDS_PER_READ) {
@@ -128,10 +128,10 @@ export class VouchedRecords {
     this.#spans ??= new Map(
       (await this.#deps.platform.store.list(this.#prefix)).map(([key, row]) => {
         const span = decodeCbor(row, spanSchema, ROW_BYTES_MAX);
-        return [key, span.ok ? span.value : ALL];
+        return [key, span.ok ? span.value : WHOLE_LOG_SPAN];
       }),
     );
-    return this.#spans.get(this.#prefix + logKey) ?? NONE;
+    return this.#spans.get(this.#prefix + logKey) ?? EMPTY_SPAN;
   }
 
   #set(logKey: string, span: Span): Row {

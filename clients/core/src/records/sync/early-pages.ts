@@ -25,7 +25,7 @@ export class EarlyPages {
   readonly #deps: EarlyPagesDeps;
   /** The logs of which pages may be missing. The newest pages of all logs are requested before any older page. */
   readonly #queue = new Set<string>();
-  readonly #asked = new Map<string, PageRequest>();
+  readonly #pendingRequests = new Map<string, PageRequest>();
 
   constructor(deps: EarlyPagesDeps) {
     this.#deps = deps;
@@ -37,20 +37,22 @@ export class EarlyPages {
     for (const key of logKeys) this.#queue.add(key);
     for (const key of this.#queue) {
       // A log with a pending request can leave the queue, because the answer queues the log again.
-      if (this.#asked.has(key) || !this.#mustWait(key)) this.#queue.delete(key);
+      if (this.#pendingRequests.has(key) || !this.#requestPageOrWait(key)) this.#queue.delete(key);
     }
   }
 
   /** Requests the log's next missing page, if any. Returns true if all devices that have the page are too busy. */
-  #mustWait(key: string): boolean {
+  #requestPageOrWait(key: string): boolean {
     let isBusy = false;
     for (const sync of this.#deps.peers()) {
       const page = this.#deps.early.missingPage(key, sync.storedLength(key));
       if (page === undefined || sync.logsWithoutPages.has(key)) continue;
       if (sync.pagesAsked >= PAGES_ASKED_MAX) isBusy = true;
       else if (sync.askForPage(key, page)) {
-        const cancelTimeout = this.#deps.scope.after(PAGE_TIMEOUT_MS, () => this.#end(key, false));
-        this.#asked.set(key, { sync, cancelTimeout, isAnswered: false });
+        const cancelTimeout = this.#deps.scope.after(PAGE_TIMEOUT_MS, () =>
+          this.#finishRequest(key, false),
+        );
+        this.#pendingRequests.set(key, { sync, cancelTimeout, isAnswered: false });
         sync.pagesAsked++;
         return false;
       }
@@ -62,7 +64,7 @@ export class EarlyPages {
     const signed = records[0] && decodeAnyRecord(records[0].record);
     if (!signed?.ok) return;
     const key = logKeyOf(signed.value.header.device, signed.value.header.incarnation);
-    const question = this.#asked.get(key);
+    const question = this.#pendingRequests.get(key);
     if (question?.sync !== sync || question.isAnswered) return;
     question.isAnswered = true;
     const { early, refreshChains } = this.#deps;
@@ -71,22 +73,22 @@ export class EarlyPages {
       await refreshChains();
       if (!this.#deps.scope.isClosed) result = await early.add(records);
     }
-    if (this.#asked.get(key) === question) this.#end(key, result === 'added');
+    if (this.#pendingRequests.get(key) === question) this.#finishRequest(key, result === 'added');
   }
 
-  #end(key: string, isValid: boolean): void {
-    const question = this.#asked.get(key);
+  #finishRequest(key: string, isValid: boolean): void {
+    const question = this.#pendingRequests.get(key);
     if (question === undefined) return;
     question.cancelTimeout();
     question.sync.pagesAsked--;
     if (!isValid) question.sync.logsWithoutPages.add(key);
-    this.#asked.delete(key);
+    this.#pendingRequests.delete(key);
     this.ask([key]);
   }
 
   removePeer(sync: PeerSync): void {
-    for (const [key, question] of [...this.#asked]) {
-      if (question.sync === sync) this.#end(key, false);
+    for (const [key, question] of [...this.#pendingRequests]) {
+      if (question.sync === sync) this.#finishRequest(key, false);
     }
   }
 }

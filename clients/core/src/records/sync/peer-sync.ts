@@ -75,7 +75,7 @@ export class PeerSync {
   readonly #wantedPages = new Map<string, number>();
   readonly #wantedBodies: Bytes[] = [];
   /** The bodies (hex ids) that the peer requested and this device lacks. The peer asks only once, so they are owed. */
-  readonly #unanswered = new Set<string>();
+  readonly #bodiesOwedToPeer = new Set<string>();
   readonly #clock: Pick<Clock, 'after'>;
   #cancelTimeout: (() => void) | undefined;
   /** Only one frame is read from the store at a time. `again` means that more records may have become due meanwhile. */
@@ -84,7 +84,7 @@ export class PeerSync {
    * For each sent frame that the peer has not acknowledged, the log and the seq after its last record. Their number is
    * limited, because the peer may verify records more slowly than the network delivers them.
    */
-  #unconfirmed: { readonly key: string; readonly next: number }[] = [];
+  #unacknowledgedFrames: { readonly key: string; readonly next: number }[] = [];
 
   constructor(peer: Peer, clock: Pick<Clock, 'after'>, logs: SentLogs) {
     this.peer = peer;
@@ -94,11 +94,11 @@ export class PeerSync {
 
   /** Returns the logs that are longer on the peer than on this device. */
   longerLogs(): readonly string[] {
-    for (const key of this.#longerOnPeer) this.#compare(key);
+    for (const key of this.#longerOnPeer) this.#updateLongerOnPeer(key);
     return [...this.#longerOnPeer];
   }
 
-  #compare(key: string): void {
+  #updateLongerOnPeer(key: string): void {
     if (this.storedLength(key) > this.#logs.storedLength(key)) this.#longerOnPeer.add(key);
     else this.#longerOnPeer.delete(key);
   }
@@ -126,9 +126,9 @@ export class PeerSync {
         requestedAgain.push(key);
       }
       this.#storedLengths.set(key, next);
-      this.#compare(key);
+      this.#updateLongerOnPeer(key);
     }
-    this.#unconfirmed = this.#unconfirmed.filter(({ key, next }) => {
+    this.#unacknowledgedFrames = this.#unacknowledgedFrames.filter(({ key, next }) => {
       return next > this.storedLength(key) && !requestedAgain.includes(key);
     });
     return requestedAgain;
@@ -140,7 +140,7 @@ export class PeerSync {
    */
   forgetSent(key: string): void {
     this.#sentLengths.delete(key);
-    this.#compare(key);
+    this.#updateLongerOnPeer(key);
   }
 
   /** Marks records as stored on the peer, because the peer sent them. */
@@ -198,14 +198,14 @@ export class PeerSync {
         this.#queuedLogs.delete(key);
         continue;
       }
-      if (this.#isWaiting() || !this.#hasSpace) return;
+      if (this.#isSendWindowFull() || !this.#hasSpace) return;
       const records = await this.#readPage(key, from);
       if (records.length === 0) continue;
       // The position is checked again, because a vector may have arrived during the read.
       if (from === this.#nextSeq(key)) {
         if (!this.peer.send({ type: 'records', records })) return;
         this.#sentLengths.set(key, from + records.length);
-        this.#unconfirmed.push({ key, next: from + records.length });
+        this.#unacknowledgedFrames.push({ key, next: from + records.length });
         if (!this.#storedLengths.has(key)) this.#storedLengths.set(key, 0);
       }
       // The log moves to the end of the queue, so that the loop returns to it after all other logs.
@@ -246,13 +246,13 @@ export class PeerSync {
   }
 
   /** Returns true if the peer has left so many frames unacknowledged that no more may be sent. */
-  #isWaiting(): boolean {
-    if (this.#unconfirmed.length < FRAMES_UNCONFIRMED_MAX) return false;
-    const [oldest] = this.#unconfirmed;
+  #isSendWindowFull(): boolean {
+    if (this.#unacknowledgedFrames.length < FRAMES_UNCONFIRMED_MAX) return false;
+    const [oldest] = this.#unacknowledgedFrames;
     this.#cancelTimeout ??= this.#clock.after(CONFIRMATION_TIMEOUT_MS, () => {
       this.#cancelTimeout = undefined;
       // The wait ends after a timeout, because refused records are never confirmed.
-      if (this.#unconfirmed[0] === oldest) this.#unconfirmed = [];
+      if (this.#unacknowledgedFrames[0] === oldest) this.#unacknowledgedFrames = [];
       this.pump();
     });
     return true;
@@ -327,7 +327,7 @@ export class PeerSync {
 
   /** Must be called when these bodies may have just arrived. Forwards those that the peer has already asked for. */
   onBodiesCame(ids: readonly Bytes[]): void {
-    const wanted = ids.filter((id) => this.#unanswered.delete(toHex(id)));
+    const wanted = ids.filter((id) => this.#bodiesOwedToPeer.delete(toHex(id)));
     if (wanted.length > 0) this.onBodiesWanted(wanted);
   }
 
@@ -345,8 +345,8 @@ export class PeerSync {
       const found = await Promise.all(ids.map((id) => this.#logs.find(id)));
       for (const [at, id] of ids.entries()) {
         const isLacking = found[at]?.wire.body === undefined;
-        if (isLacking && this.#unanswered.size < MISSING_BODIES_MAX)
-          this.#unanswered.add(toHex(id));
+        if (isLacking && this.#bodiesOwedToPeer.size < MISSING_BODIES_MAX)
+          this.#bodiesOwedToPeer.add(toHex(id));
       }
       let rest = found.flatMap((record) => (record && this.#isAnswer(record) ? [record] : []));
       for (let page = firstPage(rest); page.length > 0; page = firstPage(rest)) {

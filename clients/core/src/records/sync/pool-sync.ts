@@ -14,7 +14,7 @@ import type { Scope } from '../../base/scope.ts';
 import { Soon } from '../../base/soon.ts';
 import type { Peer } from '../../net/mesh/peer.ts';
 import {
-  BODIES_ANSWER_MS,
+  BODIES_ANSWER_TIMEOUT_MS,
   BODIES_PAUSE_MS,
   CONTROL_BUFFER_HIGH_BYTES,
   INBOX_FRAMES_MAX,
@@ -67,7 +67,7 @@ const RETRY_REFUSED_MS = 5_000;
 export class PoolSync {
   readonly #deps: PoolSyncDeps;
   readonly #peers = new Map<Peer, PeerSync>();
-  readonly #silences = new Map<Peer, SilenceWatch>();
+  readonly #silenceWatches = new Map<Peer, SilenceWatch>();
   readonly #pages: EarlyPages;
   readonly #wanted: WantedLogs;
   readonly #unannounced = new Set<string>();
@@ -131,7 +131,7 @@ export class PoolSync {
       },
     });
     this.#peers.set(peer, sync);
-    this.#silences.set(peer, this.#watchSilence(sync));
+    this.#silenceWatches.set(peer, this.#watchSilence(sync));
     sync.sendVector(this.#entriesOf(this.#newestFirst()));
   }
 
@@ -183,13 +183,13 @@ export class PoolSync {
     const { clock, log } = this.#deps;
     const ids = sync.askForBodies(log.missingBodies.ids());
     if (ids.length === 0) return false;
-    clock.after(BODIES_ANSWER_MS, () => {
-      if (this.#peers.get(sync.peer) === sync) this.#giveUp(sync, ids);
+    clock.after(BODIES_ANSWER_TIMEOUT_MS, () => {
+      if (this.#peers.get(sync.peer) === sync) this.#stopAwaitingBodies(sync, ids);
     });
     return true;
   }
 
-  #giveUp({ peer }: PeerSync, ids: readonly Bytes[]): void {
+  #stopAwaitingBodies({ peer }: PeerSync, ids: readonly Bytes[]): void {
     this.#deps.log.missingBodies.giveUp(ids, (key) => this.#deps.isAuthor(peer.device, key));
   }
 
@@ -219,8 +219,8 @@ export class PoolSync {
     this.#peers.delete(peer);
     if (sync === undefined) return;
     sync.stop();
-    this.#silences.get(peer)?.stop();
-    this.#silences.delete(peer);
+    this.#silenceWatches.get(peer)?.stop();
+    this.#silenceWatches.delete(peer);
     this.#pages.removePeer(sync);
     this.#wanted.removePeer(sync);
   }
@@ -317,7 +317,7 @@ export class PoolSync {
     );
     this.#pages.ask(ahead);
     this.#wanted.ask(ahead);
-    if (ahead.length > 0) this.#silences.get(peer)?.onAnnounced();
+    if (ahead.length > 0) this.#silenceWatches.get(peer)?.onAnnounced();
     sync.sendLogs(first ? this.#newestFirst().map((log) => log.key) : requestedAgain);
     if (!first) return;
     sync.sendLoose(this.#deps.log.logsWithLoose());
@@ -362,7 +362,7 @@ export class PoolSync {
       const storing = isLoose ? this.#receive(records, sync) : this.#storeRecords(sync, records);
       await storing.catch(() => {
         if (this.#deps.scope.isClosed) return;
-        this.#silences.get(sync.peer)?.onRecords();
+        this.#silenceWatches.get(sync.peer)?.onRecords();
         this.#deps.onStoreFailed();
         this.#requestLater(sync, records);
       });
@@ -440,9 +440,10 @@ export class PoolSync {
       this.#deps.isAuthor(sync.peer.device, key),
     );
     if (this.#deps.scope.isClosed) return;
-    if (!result.refused.includes('RECORD_SIGNATURE')) this.#silences.get(sync.peer)?.onRecords();
+    if (!result.refused.includes('RECORD_SIGNATURE'))
+      this.#silenceWatches.get(sync.peer)?.onRecords();
     if (result.needsChains) this.#requestLater(sync, records);
-    this.#giveUp(sync, sync.refusedBodies(records));
+    this.#stopAwaitingBodies(sync, sync.refusedBodies(records));
     this.#sendContradicting(sync, result.contradicting);
     if (result.missigned.length > 0) sync.peer.score?.strike('neighbour');
     if (result.missigned.length + result.conflicts.length > 0)

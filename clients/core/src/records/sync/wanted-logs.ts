@@ -22,7 +22,7 @@ interface LogRequest {
 
 export class WantedLogs {
   readonly #deps: WantedLogsDeps;
-  readonly #questions = new Map<string, LogRequest>();
+  readonly #pendingRequests = new Map<string, LogRequest>();
 
   constructor(deps: WantedLogsDeps) {
     this.#deps = deps;
@@ -34,9 +34,9 @@ export class WantedLogs {
     const asked = new Map<PeerSync, string[]>();
     for (const key of keys) {
       const length = this.#deps.lengthOf(key);
-      const before = this.#questions.get(key);
+      const before = this.#pendingRequests.get(key);
       if (before !== undefined && length < before.upTo) continue;
-      this.#end(key);
+      this.#finishRequest(key);
       const sync = this.#sourceOf(key, length, before?.sync);
       if (sync === undefined) continue;
       sync.wantedAt.set(key, length);
@@ -63,22 +63,22 @@ export class WantedLogs {
   #wait(key: string, sync: PeerSync, upTo: number): void {
     const length = this.#deps.lengthOf(key);
     const cancelTimeout = this.#deps.scope.after(WANT_TIMEOUT_MS, () => {
-      this.#questions.delete(key);
+      this.#pendingRequests.delete(key);
       const now = this.#deps.lengthOf(key);
       if (now < upTo && (now > length || sync.framesUnstored > 0)) this.#wait(key, sync, upTo);
       else this.ask([key]);
     });
-    this.#questions.set(key, { sync, upTo, cancelTimeout });
+    this.#pendingRequests.set(key, { sync, upTo, cancelTimeout });
   }
 
-  #end(key: string): void {
-    this.#questions.get(key)?.cancelTimeout();
-    this.#questions.delete(key);
+  #finishRequest(key: string): void {
+    this.#pendingRequests.get(key)?.cancelTimeout();
+    this.#pendingRequests.delete(key);
   }
 
   removePeer(sync: PeerSync): void {
-    const keys = [...this.#questions].flatMap(([key, it]) => (it.sync === sync ? [key] : []));
-    for (const key of keys) this.#end(key);
+    const keys = [...this.#pendingRequests].flatMap(([key, it]) => (it.sync === sync ? [key] : []));
+    for (const key of keys) this.#finishRequest(key);
     this.ask(keys);
   }
 }

@@ -46,10 +46,10 @@ export interface FolderSummary {
   readonly writers?: readonly string[];
   readonly isBackedUp?: true;
   /** The folder's state on this device. Omitted if this device has not joined the folder. */
-  readonly here?: FolderHere;
+  readonly here?: LocalFolderStatus;
 }
 
-export interface FolderHere {
+export interface LocalFolderStatus {
   /** The directory's path is only for display. */
   readonly directory: string;
   readonly isReadOnly: boolean;
@@ -86,10 +86,10 @@ export interface FolderHere {
    * Set if another device has changed these `.gitignore` files so that they ignore less. The paths in `withheld` are
    * shared only if the user confirms the change.
    */
-  readonly loosened?: { readonly files: SomePaths; readonly withheld: SomePaths };
+  readonly loosened?: { readonly files: PathSample; readonly withheld: PathSample };
 }
 
-interface SomePaths {
+interface PathSample {
   readonly count: number;
   readonly first: readonly string[];
 }
@@ -221,7 +221,7 @@ export interface FolderPlace {
   readonly isInside?: boolean;
 }
 
-type Of<Fields = unknown> = { readonly folder: string } & Fields;
+type InputWithFolder<Fields = unknown> = { readonly folder: string } & Fields;
 
 type ListRequests = {
   readonly [Op in keyof FolderLists]: (input: FolderListing) => FolderPage<FolderLists[Op]>;
@@ -238,7 +238,7 @@ export interface FolderRequests extends ListRequests {
    * spends a few seconds trying to send them.
    */
   unsentFolders(input: { readonly waits: boolean }): readonly FolderSummary[];
-  folderDetails(input: Of): FolderDetails;
+  folderDetails(input: InputWithFolder): FolderDetails;
   /**
    * Returns the directory that a folder of this name would use, and how many files it already has. `hasMore` means that
    * the counting stopped early.
@@ -248,7 +248,7 @@ export interface FolderRequests extends ListRequests {
     readonly files: number;
     readonly hasMore: boolean;
     /** The paths that `obeysGitignore` leaves out. */
-    readonly ignored: SomePaths;
+    readonly ignored: PathSample;
   };
   /** Returns the folder's id. */
   shareFolder(
@@ -265,7 +265,7 @@ export interface FolderRequests extends ListRequests {
   ): string;
   /** Fails with SHARED_FOLDER_NOT_EMPTY if the directory has files, unless `sharesExisting` is set. */
   joinFolder(
-    input: Of<
+    input: InputWithFolder<
       FolderPlace & { readonly sharesExisting: boolean; readonly leftOut?: readonly string[] }
     >,
   ): void;
@@ -273,25 +273,25 @@ export interface FolderRequests extends ListRequests {
    * Returns the content of a folder that this device has not joined. `content` is omitted until a connected computer
    * has listed all of it.
    */
-  previewFolder(input: Of): {
+  previewFolder(input: InputWithFolder): {
     readonly content?: FolderSize & {
       readonly directories: readonly (FolderSize & { readonly path: string })[];
     };
   };
   /** Returns how much of a path is on this disk, and how much this device does not fetch. */
-  folderSpace(input: Of<{ readonly path?: string }>): {
+  folderSpace(input: InputWithFolder<{ readonly path?: string }>): {
     readonly here: FolderSize;
     readonly leftOut: FolderSize;
   };
   /** Fetches a path from now on or, with `isHere` false, frees its space. */
-  keepInFolder(input: Of<{ readonly path?: string; readonly isHere: boolean }>): {
+  keepInFolder(input: InputWithFolder<{ readonly path?: string; readonly isHere: boolean }>): {
     readonly keptFiles: number;
   };
   /** Returns the folder's ignore rules. If `text` is given, it replaces the rules first. */
-  folderIgnoreRules(input: Of<{ readonly text?: string }>): { readonly text: string };
-  confirmFolderRules(input: Of): void;
-  setFolderKept(input: Of<{ readonly isKept: boolean }>): void;
-  setFolderBackedUp(input: Of<{ readonly isBackedUp: boolean }>): void;
+  folderIgnoreRules(input: InputWithFolder<{ readonly text?: string }>): { readonly text: string };
+  confirmFolderRules(input: InputWithFolder): void;
+  setFolderKept(input: InputWithFolder<{ readonly isKept: boolean }>): void;
+  setFolderBackedUp(input: InputWithFolder<{ readonly isBackedUp: boolean }>): void;
   /**
    * Returns the size of a joined `folder` or a chosen directory (`bytes`), and the free space in the pool backup
    * (`roomBytes`). `fit` is omitted if the servers do not report their free space.
@@ -304,27 +304,31 @@ export interface FolderRequests extends ListRequests {
   }): {
     readonly fit?: { readonly bytes: number; readonly roomBytes: number };
   };
-  pauseFolder(input: Of<{ readonly isPaused: boolean }>): void;
+  pauseFolder(input: InputWithFolder<{ readonly isPaused: boolean }>): void;
   /**
    * Resumes a folder that has stopped to ask its user, as after many files have vanished. `fetch` brings back what this
    * disk has lost, and `send` syncs the loss to the other devices. Fails if the folder's `question` has changed since.
    */
   answerFolder(
-    input: Of<{ readonly question: FolderQuestion; readonly how: 'fetch' | 'send' }>,
+    input: InputWithFolder<{ readonly question: FolderQuestion; readonly how: 'fetch' | 'send' }>,
   ): void;
   /** Tells the agent where the user has moved the folder's directory. */
-  findFolder(input: Of<{ readonly choice: string }>): void;
-  setFolderBin(input: Of<{ readonly bytes: number }>): void;
-  leaveFolder(input: Of): void;
+  findFolder(input: InputWithFolder<{ readonly choice: string }>): void;
+  setFolderBin(input: InputWithFolder<{ readonly bytes: number }>): void;
+  leaveFolder(input: InputWithFolder): void;
   /** Opens the file manager at the path, or at the nearest directory above it that exists. */
-  showFolder(input: Of<{ readonly path?: string }>): void;
+  showFolder(input: InputWithFolder<{ readonly path?: string }>): void;
   /** Brings back a deleted file or directory, or with `hash` that version of a file. */
-  restoreInFolder(input: Of<{ readonly path: string; readonly hash?: string }>): RestoredFiles;
-  rewindFolder(input: Of<{ readonly timeMs: number; readonly isDryRun: boolean }>): RestoredFiles;
+  restoreInFolder(
+    input: InputWithFolder<{ readonly path: string; readonly hash?: string }>,
+  ): RestoredFiles;
+  rewindFolder(
+    input: InputWithFolder<{ readonly timeMs: number; readonly isDryRun: boolean }>,
+  ): RestoredFiles;
   /** Stops waiting for content that no connected device has. */
-  giveUpInFolder(input: Of): void;
+  giveUpInFolder(input: InputWithFolder): void;
   /** `path` is the path of the conflict copy. */
   settleConflict(
-    input: Of<{ readonly path: string; readonly keep: 'original' | 'copy' | 'both' }>,
+    input: InputWithFolder<{ readonly path: string; readonly keep: 'original' | 'copy' | 'both' }>,
   ): void;
 }

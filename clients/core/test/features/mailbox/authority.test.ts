@@ -2,7 +2,7 @@
 
 import { encodeCbor, signInput, toHex } from '@rockpool/protocol';
 import t from 'tap';
-import { OwnScope } from '../../../src/base/scope.ts';
+import { ClosableScope } from '../../../src/base/scope.ts';
 import type { Status } from '../../../src/mailbox/forms.ts';
 import { FOR_ALL } from '../../../src/mailbox/key-rules.ts';
 import type { Reader } from '../../../src/mailbox/mail/reader.ts';
@@ -175,7 +175,7 @@ t.test('[BOX-5] [BOX-7] a device uploads only with the switch and the chains', a
     const parts = namespace.partsOf(a);
     pretend(parts.switch, 'isOn', isOn);
     parts.service.hasReadChains = hasReadChains;
-    const scope = new OwnScope(a.engine.platform);
+    const scope = new ClosableScope(a.engine.platform);
     const { restore } = t.intercept(a.openPool, 'scope', { value: scope });
     const writer = new Writer(parts, { isUsable: true, stage: 'fetched' } as Reader);
     restore();

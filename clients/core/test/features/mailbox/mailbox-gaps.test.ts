@@ -1,7 +1,7 @@
 // What one device shows reaches the others through the mailbox, also if its author and the beginning of its log never come back.
 
 import t from 'tap';
-import { recordPlace } from '../../../src/records/logs/entry-id.ts';
+import { positionOfEntry } from '../../../src/records/logs/entry-id.ts';
 import { DAY_MS, textsAt, threeApart, visit } from '../../../testing/apart.ts';
 import { act, say } from '../../../testing/conversation.ts';
 import { withoutDefaults } from '../../../testing/defaults.ts';
@@ -21,7 +21,7 @@ t.test('[BOX-12] loose records are uploaded for a device that lacks them', async
   mailbox.state = 'down';
   const pushed = await visit(b, async (client) => {
     await say(client, 'in the gap');
-    return client.openPool.logs.reader.readAt([recordPlace(await say(client, 'beyond'))]);
+    return client.openPool.logs.reader.readAt([positionOfEntry(await say(client, 'beyond'))]);
   });
   await visit(c, ({ openPool }) => openPool.peers.sync.receive(pushed.map(({ wire }) => wire)));
   mailbox.state = 'up';

@@ -1,7 +1,7 @@
 import { type Bytes, decodeClientFrame, type Ref } from '@rockpool/protocol';
 import { NamespaceLists } from '@rockpool/protocol/mailbox';
 import t, { type Test } from 'tap';
-import { OwnScope } from '../../../src/base/scope.ts';
+import { ClosableScope } from '../../../src/base/scope.ts';
 import { MailboxService } from '../../../src/mailbox/service.ts';
 import { withoutDefaults } from '../../../testing/defaults.ts';
 import { twoInAPool } from '../../../testing/index.ts';
@@ -21,7 +21,7 @@ async function withNamespaces(t: Test) {
   mailbox.state = 'up';
   cluster.isMember = () => true;
   cluster.seen.length = 0;
-  const scope = new OwnScope(a.engine.platform);
+  const scope = new ClosableScope(a.engine.platform);
   const service = new MailboxService(a.engine, scope);
   t.teardown(() => scope.close());
   const looked: number[] = [];

@@ -2,7 +2,7 @@
 
 import type { Ref } from '@rockpool/protocol';
 import t from 'tap';
-import { OwnScope } from '../../../src/base/scope.ts';
+import { ClosableScope } from '../../../src/base/scope.ts';
 import { MailboxService } from '../../../src/mailbox/service.ts';
 import { TestWorld } from '../../../testing/index.ts';
 
@@ -17,7 +17,7 @@ t.test('a lost connection leaves no unhandled failure for a pool that waits', as
     return 'offline';
   };
   const deps = { platform, openPools: new Map(), session: { online: false, request } };
-  const scope = new OwnScope(platform);
+  const scope = new ClosableScope(platform);
   const service = new MailboxService(deps as unknown as MailboxService['engine'], scope);
   const unopened = { isMember: true, isUnopened: true, needsListing: false, cursor: undefined };
   service.add({ ...unopened, ref: refOf(2), list: async () => {} });

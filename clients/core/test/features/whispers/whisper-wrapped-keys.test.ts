@@ -1,7 +1,7 @@
 // Whispers reach devices that their author did not know of, and count as delivered only where they can be read.
 
 import t from 'tap';
-import { recordPlace } from '../../../src/records/logs/entry-id.ts';
+import { positionOfEntry } from '../../../src/records/logs/entry-id.ts';
 import {
   act,
   messageAt,
@@ -164,7 +164,7 @@ t.test('[CON-8] a whisper that was never opened is not delivered by a removal', 
   const author = await reopen(placeA);
   const { deviceId } = phone.openPool;
   await author.until('it knows that the phone stores it', () =>
-    author.openPool.entries.holders.has(deviceId, ...recordPlace(id)),
+    author.openPool.entries.holders.has(deviceId, ...positionOfEntry(id)),
   );
   t.same(phone.texts, []);
   await phone.stop();

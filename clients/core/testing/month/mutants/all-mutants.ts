@@ -168,12 +168,12 @@ export const MUTANTS: readonly MonthMutant[] = [
           .filter(({ mine, kind }) => !mine && (kind === 'text' || kind === 'file'))
           .reverse()
           .slice(0, this.#openPool.unread.view().unread)
-          .map(({ id }) => recordPlace(id))
+          .map(({ id }) => positionOfEntry(id))
           .reduce((runs, [log, seq]) => ({ ...runs, [log]: [[seq, seq + 1], ...(runs[log] ?? [])] }), {}),`,
       ],
       [
         'const OWN_POOL_NAME',
-        "import { recordPlace } from '../records/logs/entry-id.ts';\nconst OWN_POOL_NAME",
+        "import { positionOfEntry } from '../records/logs/entry-id.ts';\nconst OWN_POOL_NAME",
       ],
     ],
     seed: 1,

@@ -2,7 +2,7 @@
 
 import { command, UsageError } from '@rockpool/cli';
 import type { EventPlan, ListedDate } from '@rockpool/client-core';
-import { clockIn, isDay } from '@rockpool/client-core/events';
+import { isDay, localTimeIn } from '@rockpool/client-core/events';
 import { timeZone } from '@rockpool/client-core/updates';
 import { act } from '../../agent/act.ts';
 import { AGENT } from '../../agent/agent-requests.ts';
@@ -105,7 +105,7 @@ function datesInWords(dates: readonly ListedDate[]): string {
   const zone = timeZone();
   const rows = dates.map(({ entryId, date, start, startMs, title, counts, ...state }) => [
     ...[shortMessageId(entryId), date],
-    isDay(start) ? start : clockIn(startMs, zone).replace('T', ' '),
+    isDay(start) ? start : localTimeIn(startMs, zone).replace('T', ' '),
     ...[title, state.isCancelled ? 'cancelled' : (state.answer ?? '')],
     ...[counts.yes, counts.maybe, counts.no, counts.unanswered].map(String),
   ]);

@@ -1,7 +1,7 @@
 // Answers questions about a shared folder's state in the pool's backup.
 
 import type { FolderMail } from '@rockpool/client-core/folders';
-import type { FolderHere } from '@rockpool/client-core/window';
+import type { LocalFolderStatus } from '@rockpool/client-core/window';
 import type { ComputerBackup } from './bundles/backup.ts';
 import type { Folder } from './folder.ts';
 import type { BackupFit } from './folder-rows.ts';
@@ -45,7 +45,10 @@ export function isAllInBackup(folders: SharedFolders, folder: Folder): boolean {
  * [FOLD-23] Returns whether this person may choose if the backup keeps the folder. `asked` means that this person has
  * shared the folder and nobody has chosen yet.
  */
-export function backupChoiceOf(folders: SharedFolders, folder: Folder): FolderHere['backupChoice'] {
+export function backupChoiceOf(
+  folders: SharedFolders,
+  folder: Folder,
+): LocalFolderStatus['backupChoice'] {
   const { settings, context } = folder;
   const mail = folders.mailOf(settings.pool);
   if (!mail || !hasBackup(mail) || !mail.records.mayWrite || !context.mayWrite()) return undefined;

@@ -1,7 +1,7 @@
 // Records a scan's findings in the ledger, and signs the changes for the other devices.
 
 import { ancestorsOf } from '@rockpool/client-core/folder-paths';
-import { DELETED, inBatches, overruling } from '@rockpool/client-core/folders';
+import { DELETED, inBatches, overridingChange } from '@rockpool/client-core/folders';
 import { encodeFolderChanges, type FolderChange, isFolderPath } from '@rockpool/protocol/live';
 import { sha256 } from './blocks.ts';
 import type { Finding, FolderContext } from './folder-context.ts';
@@ -85,8 +85,8 @@ export async function followRenames(context: FolderContext, renames: ReadonlyMap
       const isLeftOut = !isWanted(settings, path) || tree.isIgnored(path, target.kind === 'folder');
       if (!isLeftOut || !isFolderPath(to)) return [];
       return [
-        overruling(ledger.index, path, DELETED, writer),
-        overruling(ledger.index, to, target, writer),
+        overridingChange(ledger.index, path, DELETED, writer),
+        overridingChange(ledger.index, to, target, writer),
       ];
     },
   );

@@ -6,7 +6,7 @@ import {
   isSameContent,
   isSameState,
   outranking,
-  overruling,
+  overridingChange,
 } from '@rockpool/client-core/folders';
 import type { FolderChange, VersionVector } from '@rockpool/protocol/live';
 import { isAvailable } from './download.ts';
@@ -107,7 +107,7 @@ export async function applyRewound(
   const changes = rewound.flatMap(({ change, isAvailable, rival }) => {
     if (rival && change.kind === 'deleted') return givingUp(change.path, rival, writer);
     if (rival) return { ...change, vector: outranking(change.vector, rival, writer) };
-    return isAvailable ? overruling(context.ledger.index, change.path, change, writer) : [];
+    return isAvailable ? overridingChange(context.ledger.index, change.path, change, writer) : [];
   });
   await context.publish(changes);
   context.wake();

@@ -9,7 +9,7 @@ import type { Duplex } from 'node:stream';
 import { INSTALLATION, securityHeaders } from '@rockpool/cli';
 import type { Clock, Log } from '@rockpool/client-core';
 import {
-  AGENT_STOPS,
+  AGENT_STOPPED_CLOSE_CODE,
   TOKEN_FRAGMENT,
   WINDOW_FILES_PATH,
   WINDOW_SOCKET_PATH,
@@ -90,7 +90,7 @@ export class PageServer {
     this.#admissions.close();
     this.#http.close();
     this.#http.closeAllConnections();
-    for (const socket of this.#windows.keys()) socket.close(AGENT_STOPS);
+    for (const socket of this.#windows.keys()) socket.close(AGENT_STOPPED_CLOSE_CODE);
     await before?.();
     // The remaining sockets are terminated, because a frozen page does not answer the close frame.
     for (const socket of this.#windows.keys()) socket.terminate();

@@ -9,18 +9,22 @@ import { Button } from '../../ui/button.tsx';
 import { Caution } from '../../ui/caution.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { TextField } from '../../ui/field.tsx';
-import { ownError } from '../../ui/own-error.ts';
+import { pageError } from '../../ui/own-error.ts';
 import { Step } from '../../ui/step.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { CompareDigits } from './compare-digits.tsx';
-import { lacksSecondWay } from './lost-devices.ts';
+import { hasOnlyOnePasskey } from './lost-devices.ts';
 import { caretInCode, groupCode, isWholeCode } from './pairing-code.ts';
 import { PhoneAddress } from './phone-address.tsx';
 import { t } from './texts.ts';
 import './pairing.css';
 
 /** After these errors the same pairing code may still work. After any other error, a new code is needed. */
-const SAME_CODE: readonly ActionError['code'][] = ['LINK_UNKNOWN', 'LINK_BUSY', 'OFFLINE'];
+const ERRORS_THAT_KEEP_CODE: readonly ActionError['code'][] = [
+  'LINK_UNKNOWN',
+  'LINK_BUSY',
+  'OFFLINE',
+];
 
 interface Props {
   readonly onEnd: () => void;
@@ -40,7 +44,7 @@ export function AddDevice(props: Props) {
   const add = async (typed?: string) => {
     const result = await run(() => rockpool.addDevice(typed));
     if (result.ok) setAdded(true);
-    else if (!SAME_CODE.includes(result.error.code)) setCode('');
+    else if (!ERRORS_THAT_KEEP_CODE.includes(result.error.code)) setCode('');
   };
   const cancel = () => rockpool.cancelLinking();
 
@@ -56,7 +60,7 @@ export function AddDevice(props: Props) {
   }
   if (busy) return <Waiting key="finding" words={t('add.finding')} onCancel={cancel} />;
   return arrival.kind === 'newDevice' ? (
-    <Scanned error={error} onGo={() => add()} onCancel={props.onEnd} />
+    <ConfirmScannedLink error={error} onGo={() => add()} onCancel={props.onEnd} />
   ) : (
     <CodeForm
       code={code}
@@ -69,7 +73,7 @@ export function AddDevice(props: Props) {
 }
 
 /** Asks before pairing with the device of a scanned link, because somebody else may have sent that link. */
-function Scanned(props: {
+function ConfirmScannedLink(props: {
   readonly error: ActionError | undefined;
   readonly onGo: () => void;
   readonly onCancel: () => void;
@@ -111,7 +115,7 @@ function Waiting(props: { readonly words: string; readonly onCancel?: () => void
 function Added({ onEnd, onCreatePaperKey }: Props) {
   const { me } = useView();
   const wordsId = useId();
-  const offersPaper = me !== undefined && lacksSecondWay(me) && !isAtPhoneAddress();
+  const offersPaper = me !== undefined && hasOnlyOnePasskey(me) && !isAtPhoneAddress();
   return (
     <Step>
       <div id={wordsId} className="dialog-form">
@@ -196,4 +200,4 @@ function CodeForm(props: {
   );
 }
 
-const INCOMPLETE = ownError(t, 'incompleteCode');
+const INCOMPLETE = pageError(t, 'incompleteCode');

@@ -59,7 +59,7 @@ export function SignOutDialog({ onClose }: { readonly onClose: () => void }) {
   );
 }
 
-export function ShutOutDialog(props: {
+export function UndoPaperKeyUseDialog(props: {
   readonly afterMs: number;
   readonly onUndone: () => void;
   readonly onReplaced: () => void;

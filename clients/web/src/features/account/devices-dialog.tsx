@@ -221,7 +221,7 @@ export function OwnDevice(props: {
           )}
         </p>
         <p className="soft small">
-          {arrivalInWords(device, idEnd !== undefined)}
+          {deviceDateInWords(device, idEnd !== undefined)}
           {idEnd !== undefined && ` · ${idEnd}`}
           {device.lastSeenMs !== undefined &&
             ` · ${lastSeenInWords(device.lastSeenMs, Date.now())}`}
@@ -242,7 +242,7 @@ export function OwnDevice(props: {
   );
 }
 
-function arrivalInWords(device: OwnDeviceView, withTime: boolean): string {
+function deviceDateInWords(device: OwnDeviceView, withTime: boolean): string {
   if (device.isExpired) return t('expired', { date: dateInWords(device.expiryMs, 'day') });
   if (device.isTemporary) return t('borrowedUntil', { time: timeInWords(device.expiryMs) });
   const day = dateInWords(device.addedMs, 'day');

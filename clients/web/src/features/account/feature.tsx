@@ -21,9 +21,9 @@ import { dayInWords, timeInWords } from '../../ui/words.ts';
 import type { RefusalReason } from './bar-dialogs.tsx';
 import {
   FinishRemovalDialog,
-  ShutOutDialog,
   SignOutDialog,
   StartAnewDialog,
+  UndoPaperKeyUseDialog,
 } from './bar-dialogs.tsx';
 import type { DevicesStep } from './devices-dialog.tsx';
 import { HideAddress } from './hide-address.tsx';
@@ -37,7 +37,7 @@ const DevicesDialog = dialogOnUse(async () => (await import('./devices-dialog.ts
 
 export const account: Feature = {
   dialogs: {
-    devices: DevicesAtAddress,
+    devices: DevicesFromUrl,
     'add-device': notBorrowed(({ onClose }: DialogProps) => (
       <DevicesDialog first="adding" onClose={onClose} />
     )),
@@ -58,7 +58,7 @@ export const account: Feature = {
 };
 
 /** Opens the devices dialog. If the URL names a device, the dialog starts with the step that removes that device. */
-function DevicesAtAddress({ id, onClose }: DialogProps) {
+function DevicesFromUrl({ id, onClose }: DialogProps) {
   const device = listedDevices(useView().me).find(({ deviceId }) => deviceId === id);
   const ofOther: DevicesStep =
     device === undefined || isAtPhoneAddress() ? 'list' : { removing: device };
@@ -206,7 +206,7 @@ function PaperKeyUsedBar({ usedMs }: { readonly usedMs: number }) {
         </div>
       </Banner>
       {dialog === 'undo' && (
-        <ShutOutDialog
+        <UndoPaperKeyUseDialog
           afterMs={seenMs}
           onClose={close}
           onUndone={() => setDialog('newPaperKey')}

@@ -18,7 +18,10 @@ export function forgetPasskeys(passkeys: readonly PasskeyView[]): void {
  * Returns whether the account has another browser, whose stored data might be locked with a passkey. Forgetting that
  * passkey would make the data unreadable, and a page cannot see whether another browser is locked.
  */
-export function mayLockOtherBrowser({ devices }: Me, removedIds: readonly Id[] = []): boolean {
+export function mayHaveOtherLockedBrowser(
+  { devices }: Me,
+  removedIds: readonly Id[] = [],
+): boolean {
   return devices.some(({ deviceId, kind, isThis, isTemporary }) => {
     const isBrowser = kind === 'browser' || kind === 'phone';
     return isBrowser && !isThis && !isTemporary && !removedIds.includes(deviceId);

@@ -5,7 +5,7 @@ import type { Me, OwnDeviceView } from '@rockpool/client-core';
 import { X } from 'lucide-react';
 import { useEffect, useState } from 'react';
 import english from '../../../messages/en/account-bars.json' with { type: 'json' };
-import { keepIfPossible, pageStorage } from '../../platform/adapters/borrowed-computer.ts';
+import { pageStorage, storeIfPossible } from '../../platform/adapters/borrowed-computer.ts';
 import { isAtPhoneAddress } from '../../platform/address-kind.ts';
 import { texts } from '../../platform/language/texts.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
@@ -15,7 +15,7 @@ import { Button, IconButton } from '../../ui/button.tsx';
 import { ownDeviceName } from '../../ui/device-words.ts';
 import { dateInWords } from '../../ui/words.ts';
 import { listedDevices } from './listed-devices.ts';
-import { lacksSecondWay, lostQuestion, newlySilent, silentSinceMs } from './lost-devices.ts';
+import { hasOnlyOnePasskey, lostQuestion, newlySilent, silentSinceMs } from './lost-devices.ts';
 import '../notifications/notifications.css';
 import './lost-device-banners.css';
 
@@ -28,7 +28,7 @@ export function LostDeviceBanners() {
   return (
     <>
       <LostQuestion me={me} />
-      <SecondWayOffer me={me} />
+      <RecoveryMethodOffer me={me} />
     </>
   );
 }
@@ -44,7 +44,7 @@ function useAnswers() {
     give(rows: readonly (readonly [string, string])[]) {
       // The focused button disappears with the banner, so the focus moves to the list of pools.
       document.querySelector<HTMLElement>('.pool-rail-item')?.focus();
-      for (const [key, value] of rows) keepIfPossible(key, value);
+      for (const [key, value] of rows) storeIfPossible(key, value);
       setGiven(new Map([...given, ...rows]));
     },
   };
@@ -54,7 +54,7 @@ function LostQuestion({ me }: { readonly me: Me }) {
   const answers = useAnswers();
   useEffect(() => {
     for (const [key, value] of newlySilent(me, pageStorage(), Date.now()))
-      keepIfPossible(key, value);
+      storeIfPossible(key, value);
   }, [me]);
   const question = lostQuestion(me, answers, Date.now());
   if (question === undefined) return null;
@@ -95,12 +95,12 @@ function LostQuestion({ me }: { readonly me: Me }) {
  * Suggests a second passkey or a paper key. A declined offer returns after each added device, because every device can
  * be lost.
  */
-function SecondWayOffer({ me }: { readonly me: Me }) {
+function RecoveryMethodOffer({ me }: { readonly me: Me }) {
   const answers = useAnswers();
   const key = 'rockpool-second-way-declined';
   const addedMs = me.devices.filter((it) => !it.isTemporary).map((it) => it.addedMs);
   const newestMs = Math.max(...addedMs);
-  if (!lacksSecondWay(me) || addedMs.length < 2 || newestMs <= Number(answers.getItem(key)))
+  if (!hasOnlyOnePasskey(me) || addedMs.length < 2 || newestMs <= Number(answers.getItem(key)))
     return null;
   return (
     <Banner topic="secondWay">

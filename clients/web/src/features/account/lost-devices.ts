@@ -9,9 +9,9 @@ const SILENT_AFTER_MS = 90 * DAY_MS;
  * When this device has itself been offline for a long time, all other devices look lost. They get this long to connect
  * before the person is asked about them.
  */
-const SHOW_UP_MS = 7 * DAY_MS;
+const RECONNECT_GRACE_MS = 7 * DAY_MS;
 /** If the person answers that they still have a long-offline device, they are not asked again for this long. */
-const KEPT_MS = 365 * DAY_MS;
+const ASK_AGAIN_AFTER_MS = 365 * DAY_MS;
 /** For this long after it was added, a new phone asks whether it replaces the previous phone. */
 const NEW_PHONE_MS = 30 * DAY_MS;
 
@@ -36,7 +36,7 @@ export interface LostQuestion {
  * Returns true if a single passkey is the only way to sign in. A paper key is enough even without a passkey, because
  * paper is not lost together with a device.
  */
-export function lacksSecondWay({ passkeys, paperKeyMs }: Me): boolean {
+export function hasOnlyOnePasskey({ passkeys, paperKeyMs }: Me): boolean {
   return passkeys.length === 1 && paperKeyMs === undefined;
 }
 
@@ -52,7 +52,7 @@ export function silentSinceMs(me: Me, device: OwnDeviceView, nowMs: number): num
 export function newlySilent(me: Me, remembered: Remembered, nowMs: number): Rows {
   return silentDevices(me, remembered, nowMs)
     .filter(({ askAfterMs }) => askAfterMs === undefined)
-    .map(({ device }) => [askAfterKey(device), String(nowMs + SHOW_UP_MS)]);
+    .map(({ device }) => [askAfterKey(device), String(nowMs + RECONNECT_GRACE_MS)]);
 }
 
 export function lostQuestion(
@@ -60,7 +60,8 @@ export function lostQuestion(
   remembered: Remembered,
   nowMs: number,
 ): LostQuestion | undefined {
-  const keep = (device: OwnDeviceView) => [askAfterKey(device), String(nowMs + KEPT_MS)] as const;
+  const keep = (device: OwnDeviceView) =>
+    [askAfterKey(device), String(nowMs + ASK_AGAIN_AFTER_MS)] as const;
   const former = formerPhone(me, nowMs);
   if (former !== undefined && remembered.getItem(keptKey(former)) === null) {
     // The answer "I still have it" also postpones the question about silence, but only if the old phone is already

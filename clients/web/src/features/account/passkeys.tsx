@@ -9,8 +9,8 @@ import { Button } from '../../ui/button.tsx';
 import { Caution } from '../../ui/caution.tsx';
 import { ownDeviceName } from '../../ui/device-words.ts';
 import { dateInWords, withCommas } from '../../ui/words.ts';
-import { PasskeyOutlook } from '../restore/passkey-outlook.tsx';
-import { forgetPasskeys, mayLockOtherBrowser } from './forget-passkeys.ts';
+import { PasskeyRestoreStatus } from '../restore/passkey-outlook.tsx';
+import { forgetPasskeys, mayHaveOtherLockedBrowser } from './forget-passkeys.ts';
 import { t } from './texts.ts';
 import { type AccountChanges, useAccountChange } from './use-account-change.tsx';
 
@@ -29,7 +29,7 @@ function Passkeys(props: Pick<AccountChanges, 'busy' | 'run' | 'change'> & { rea
       (paperKey) => rockpool.addPasskey(passkey, paperKey),
       () => setCreated(undefined),
     );
-  const mayLock = mayLockOtherBrowser(me);
+  const mayLock = mayHaveOtherLockedBrowser(me);
   const remove = (passkey: PasskeyView) =>
     change(
       (paperKey) => rockpool.removePasskey(passkey.passkeyId, paperKey),
@@ -50,7 +50,7 @@ function Passkeys(props: Pick<AccountChanges, 'busy' | 'run' | 'change'> & { rea
             <div>
               <p>{passkeyInWords(passkey, at)}</p>
               <p className="soft small">{usesInWords(me, passkey)}</p>
-              <PasskeyOutlook me={me} passkeyId={passkey.passkeyId} busy={busy} run={run} />
+              <PasskeyRestoreStatus me={me} passkeyId={passkey.passkeyId} busy={busy} run={run} />
               {passkey.passkeyId === locking && (
                 <p className="soft small">
                   {t(length > 1 ? 'passkeys.locksAndStays' : 'passkeys.locks')}

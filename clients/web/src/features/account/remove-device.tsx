@@ -10,7 +10,7 @@ import { poolName } from '../../ui/pool-name.ts';
 import { Step } from '../../ui/step.tsx';
 import { withCommas } from '../../ui/words.ts';
 import { OnlyCopies } from '../shared-folders/on-use.ts';
-import { forgetPasskeys, mayLockOtherBrowser } from './forget-passkeys.ts';
+import { forgetPasskeys, mayHaveOtherLockedBrowser } from './forget-passkeys.ts';
 import { listedDevices } from './listed-devices.ts';
 import { t } from './texts.ts';
 import { useAccountChange } from './use-account-change.tsx';
@@ -54,7 +54,7 @@ export function RemoveDevice(props: {
     if (made.ok) changeByPaper((paperKey) => rockpool.addPasskey(made.value, paperKey), remove);
   };
   const onRemoved = () => {
-    if (lost && me && !mayLockOtherBrowser(me, [device.deviceId, ...alsoIds]))
+    if (lost && me && !mayHaveOtherLockedBrowser(me, [device.deviceId, ...alsoIds]))
       forgetPasskeys([lost]);
     onEnd();
   };

@@ -3,7 +3,7 @@
 
 import type { Me } from '@rockpool/client-core';
 import { useSyncExternalStore } from 'react';
-import { keepIfPossible, pageStorage } from '../../platform/adapters/borrowed-computer.ts';
+import { pageStorage, storeIfPossible } from '../../platform/adapters/borrowed-computer.ts';
 
 const SEEN_KEY = 'rockpool-paper-key-use-seen';
 
@@ -24,7 +24,7 @@ export function useSeenMs(): number {
 
 export function markSeen(usedMs: number): void {
   seenHereMs = usedMs;
-  keepIfPossible(SEEN_KEY, String(usedMs));
+  storeIfPossible(SEEN_KEY, String(usedMs));
   for (const listener of listeners) listener();
 }
 

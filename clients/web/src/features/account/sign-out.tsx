@@ -29,7 +29,7 @@ export function SignOut({ onCancel }: { readonly onCancel: () => void }) {
   const pools = ownPool === undefined ? shared : [...shared, ownPool];
   const [state, setState] = useState<'asking' | 'deleting' | 'failed' | 'offline'>('asking');
   const [isCounted, setCounted] = useState(false);
-  const abandoned = pools.filter(isOnlyHere).map(poolName);
+  const abandoned = pools.filter(hasHistoryOnlyHere).map(poolName);
   const signOut = async () => {
     setState('deleting');
     releaseLeaveGuards();
@@ -77,7 +77,7 @@ function SignedOutOffline() {
   );
 }
 
-function isOnlyHere({ entries, members }: PoolView): boolean {
+function hasHistoryOnlyHere({ entries, members }: PoolView): boolean {
   const isWritten = entries.some(({ kind }) => kind === 'text' || kind === 'file');
   return isWritten && members.every(({ devices }) => devices.every(({ isThis }) => isThis));
 }

@@ -17,7 +17,10 @@ interface Change {
   readonly onDone?: (() => unknown) | undefined;
 }
 
-const NO_PASSKEY: readonly ActionError['code'][] = ['PASSKEY_CANCELLED', 'PASSKEY_UNAVAILABLE'];
+const PASSKEY_PROMPT_ERRORS: readonly ActionError['code'][] = [
+  'PASSKEY_CANCELLED',
+  'PASSKEY_UNAVAILABLE',
+];
 
 /**
  * `change` runs a change to the account that a passkey confirms. It asks for the paper key if no passkey can confirm,
@@ -49,7 +52,7 @@ export function useAccountChange() {
     ask();
   };
   const offersPaper =
-    last && me?.paperKeyMs !== undefined && error && NO_PASSKEY.includes(error.code);
+    last && me?.paperKeyMs !== undefined && error && PASSKEY_PROMPT_ERRORS.includes(error.code);
   const outcome = (
     <>
       {error !== undefined && <Failure error={error} />}

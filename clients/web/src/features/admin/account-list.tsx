@@ -13,7 +13,7 @@ import { DeleteDialog, InviteButton, LabelDialog, PromoteDialog } from './accoun
 import { t } from './texts.ts';
 import { usePolledAnswer } from './use-current.ts';
 
-const ID_BEGINNING = /^[0-9a-f]{0,16}$/;
+const ID_PREFIX = /^[0-9a-f]{0,16}$/;
 const LABELS_SHOWN_MAX = 20;
 
 /**
@@ -38,7 +38,7 @@ export function AccountList() {
   const [starts, setStarts] = useState<readonly string[]>([]);
   const heading = useRef<HTMLHeadingElement>(null);
   const id = typed.trim().toLowerCase();
-  const isId = ID_BEGINNING.test(id);
+  const isId = ID_PREFIX.test(id);
   const prefix = isId ? id : '';
   const from = starts.at(-1) ?? prefix;
   const request = useMemo(() => ({ op: 'accounts', prefix, from }) as const, [prefix, from]);

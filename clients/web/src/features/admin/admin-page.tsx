@@ -39,7 +39,7 @@ export function AdminPage() {
       </div>
       {overview && (
         <>
-          <FurtherFindings overview={overview} />
+          <OtherFindings overview={overview} />
           {overview.unconnected && lacksMailbox && (
             <div className="admin-finding">
               <ToneMark tone="fair" />
@@ -69,7 +69,7 @@ function Summary({ overview }: { readonly overview: Overview }) {
   );
 }
 
-function FurtherFindings({ overview: { findings } }: { readonly overview: Overview }) {
+function OtherFindings({ overview: { findings } }: { readonly overview: Overview }) {
   if (findings.length < 2) return null;
   return (
     <ul className="admin-findings" aria-label={t('furtherFindings')}>

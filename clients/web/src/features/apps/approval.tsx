@@ -40,21 +40,21 @@ export function Approval({ signIn }: { readonly signIn: ReactNode }) {
         {request.value.origin}
       </p>
       {stage === 'signedIn' ? (
-        <Choice fragment={fragment} request={request.value} />
+        <ApprovalForm fragment={fragment} request={request.value} />
       ) : (
         <>
           <p>{t('signInFirst')}</p>
           <Button variant="primary" onClick={() => setSignsIn(true)}>
             {t('signIn')}
           </Button>
-          <Refuse request={request.value} />
+          <RefuseButton request={request.value} />
         </>
       )}
     </WelcomeFrame>
   );
 }
 
-function Choice(props: { readonly fragment: string; readonly request: AppRequest }) {
+function ApprovalForm(props: { readonly fragment: string; readonly request: AppRequest }) {
   const { rockpool } = useServices();
   const { pools: all, me } = useView();
   const { busy, error, run } = useAction();
@@ -68,7 +68,7 @@ function Choice(props: { readonly fragment: string; readonly request: AppRequest
     return (
       <>
         <p role="status">{t(me?.isReadingPools ? 'reading' : 'noPools')}</p>
-        <Refuse request={props.request} />
+        <RefuseButton request={props.request} />
       </>
     );
   }
@@ -109,12 +109,18 @@ function Choice(props: { readonly fragment: string; readonly request: AppRequest
       >
         {t('approve')}
       </Button>
-      <Refuse request={props.request} busy={busy || isLeaving} />
+      <RefuseButton request={props.request} busy={busy || isLeaving} />
     </>
   );
 }
 
-function Refuse({ request, busy }: { readonly request: AppRequest; readonly busy?: boolean }) {
+function RefuseButton({
+  request,
+  busy,
+}: {
+  readonly request: AppRequest;
+  readonly busy?: boolean;
+}) {
   return (
     <Button busy={busy} onClick={() => location.replace(appAnswerAddress(request, 'refused'))}>
       {t('refuse')}

@@ -4,7 +4,7 @@
 import type { ActionError } from '@rockpool/client-core';
 import { APP_ORIGIN_PATH } from '@rockpool/protocol/app';
 import { browserHttp } from '../../platform/adapters/http.ts';
-import { ownError } from '../../ui/own-error.ts';
+import { pageError } from '../../ui/own-error.ts';
 import { t } from './texts.ts';
 
 /** Returns undefined if the servers allow the origin, and otherwise the error to show. */
@@ -14,7 +14,7 @@ export async function checkOrigin(origin: string): Promise<ActionError | undefin
     timeoutMs: 15_000,
     answerBytesMax: 100,
   }).answer;
-  if (answer?.status !== 200) return ownError(t, 'notAsked');
+  if (answer?.status !== 200) return pageError(t, 'notAsked');
   const { isAllowed } = JSON.parse(new TextDecoder().decode(answer.body));
-  return isAllowed === true ? undefined : ownError(t, 'notAllowed');
+  return isAllowed === true ? undefined : pageError(t, 'notAllowed');
 }

@@ -8,7 +8,7 @@ import { texts } from '../../platform/language/texts.ts';
 import { useServices } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
-import { ownError } from '../../ui/own-error.ts';
+import { pageError } from '../../ui/own-error.ts';
 import { ProgressBar } from '../../ui/progress-bar.tsx';
 import { Step } from '../../ui/step.tsx';
 import { useAction } from '../../ui/use-action.ts';
@@ -172,5 +172,5 @@ async function archivedFiles(
 
 const notZip: ActionResult<never> = {
   ok: false,
-  error: ownError(t, 'notZip', 'IMPORT_NOTHING'),
+  error: pageError(t, 'notZip', 'IMPORT_NOTHING'),
 };

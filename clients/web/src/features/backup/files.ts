@@ -30,7 +30,7 @@ export function useFileFromBackup(poolId: Id, { id, transfer }: FileEntry): stri
  * Returns a sentence that says whether the backup lists all of these files. The result is empty if none of the files'
  * pools has a backup.
  */
-export function backupOfCopies(
+export function filesBackupInWords(
   copies: readonly { readonly pool: PoolView | undefined; readonly entryId: Id }[],
 ): string {
   if (!copies.some(({ pool }) => pool?.backup?.isOn)) return '';
@@ -42,8 +42,10 @@ export function backupOfCopies(
  * Like `filesBackupInWords`, for all files of these pools. A sleeping pool does not report which files its backup
  * lists, so its files count as unlisted.
  */
-export function backupOfPools(pools: readonly (PoolView | undefined)[]): string {
+export function poolsBackupInWords(pools: readonly (PoolView | undefined)[]): string {
   const idsOf = (pool: PoolView | undefined) =>
     pool?.isAsleep ? [''] : (pool?.files.map(({ id }) => id) ?? []);
-  return backupOfCopies(pools.flatMap((pool) => idsOf(pool).map((entryId) => ({ pool, entryId }))));
+  return filesBackupInWords(
+    pools.flatMap((pool) => idsOf(pool).map((entryId) => ({ pool, entryId }))),
+  );
 }

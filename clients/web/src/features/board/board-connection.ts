@@ -12,7 +12,7 @@ import type {
   Rockpool,
 } from '@rockpool/client-core';
 import { logged } from '../../platform/log.ts';
-import { ownError } from '../../ui/own-error.ts';
+import { pageError } from '../../ui/own-error.ts';
 import type { BoardModel } from './model/board-model.ts';
 import type { Patch } from './model/shape.ts';
 import { encodePatch } from './model/updates.ts';
@@ -29,7 +29,7 @@ const WORK_MS_MIN = 25;
  */
 const WORK_MS_PER_RECORD = 0.0015;
 const BATCH_SHARE = 1 / 4;
-const SHOW_PAUSE_MS = 40;
+const ACTIVITY_THROTTLE_MS = 40;
 const CHECK_MS = 2_000;
 /** A finished change is still sent as a preview for this long, so that other members see the change until its record arrives. */
 const LINGER_MS = 1_000;
@@ -61,9 +61,9 @@ export class BoardConnection {
   #opening: object | undefined;
   #board: OpenBoard | undefined;
   #activity: () => Activity = () => ({});
-  #stored: { readonly patch: Patch; readonly untilMs: number } | undefined;
+  #lingeringChange: { readonly patch: Patch; readonly untilMs: number } | undefined;
   #timer: ReturnType<typeof setTimeout> | undefined;
-  #isShowDue = false;
+  #isSendScheduled = false;
 
   constructor(rockpool: BoardActions, poolId: Id, model: BoardModel) {
     this.#rockpool = rockpool;
@@ -88,7 +88,7 @@ export class BoardConnection {
       return void (opened.ok && opened.value.close().catch(logged('The board was not closed.')));
     this.#board = opened.ok ? opened.value : undefined;
     if (!opened.ok) this.#set({ error: opened.error });
-    this.#showAfter(opened.ok ? 0 : CHECK_MS);
+    this.#sendActivityAfter(opened.ok ? 0 : CHECK_MS);
     this.#retractDeleted();
   }
 
@@ -101,7 +101,7 @@ export class BoardConnection {
 
   /** Shows a change at once, and reverts it if it cannot be stored. Resolves to whether the change was stored. */
   async store(patch: Patch): Promise<boolean> {
-    this.#stored = { patch, untilMs: performance.now() + LINGER_MS };
+    this.#lingeringChange = { patch, untilMs: performance.now() + LINGER_MS };
     this.show(this.#activity);
     const parts = this.#model.change(patch);
     const updates = parts.map(({ update }) => update);
@@ -110,7 +110,7 @@ export class BoardConnection {
     // The engine's tab may have been closed, so the call is repeated. Storing a change twice is harmless.
     if (!stored.ok && stored.error.code === 'DEVICE_FAILED') stored = await change();
     if (!stored.ok) {
-      this.#stored = undefined;
+      this.#lingeringChange = undefined;
       this.#model.takeBack(parts);
     }
     if (!stored.ok || this.state.error) this.#set({ error: stored.ok ? undefined : stored.error });
@@ -120,9 +120,9 @@ export class BoardConnection {
   /** Shares this person's pointer and preview. Sending is throttled, and `activity` is called only for each send. */
   show(activity: () => Activity): void {
     this.#activity = activity;
-    if (this.#isShowDue || this.#board === undefined) return;
-    this.#showAfter(SHOW_PAUSE_MS);
-    this.#isShowDue = true;
+    if (this.#isSendScheduled || this.#board === undefined) return;
+    this.#sendActivityAfter(ACTIVITY_THROTTLE_MS);
+    this.#isSendScheduled = true;
   }
 
   /**
@@ -135,17 +135,18 @@ export class BoardConnection {
     if (ids.length > 0) this.#board.retract(ids).catch(logged('Erased shapes were not deleted.'));
   }
 
-  #showAfter(delayMs: number): void {
+  #sendActivityAfter(delayMs: number): void {
     clearTimeout(this.#timer);
-    this.#isShowDue = false;
-    this.#timer = setTimeout(() => void this.#show(), delayMs);
+    this.#isSendScheduled = false;
+    this.#timer = setTimeout(() => void this.#sendActivity(), delayMs);
   }
 
-  async #show(): Promise<void> {
+  async #sendActivity(): Promise<void> {
     const opening = this.#opening;
-    if (this.#stored && this.#stored.untilMs <= performance.now()) this.#stored = undefined;
-    this.#showAfter(this.#stored ? LINGER_MS / 4 : CHECK_MS);
-    const { pointer, patch = this.#stored?.patch } = this.#activity();
+    if (this.#lingeringChange && this.#lingeringChange.untilMs <= performance.now())
+      this.#lingeringChange = undefined;
+    this.#sendActivityAfter(this.#lingeringChange ? LINGER_MS / 4 : CHECK_MS);
+    const { pointer, patch = this.#lingeringChange?.patch } = this.#activity();
     const hasPreview = patch !== undefined && patch.size > 0 && patch.size <= PREVIEW_KEYS_MAX;
     const activity = { pointer, preview: hasPreview ? encodePatch(patch) : undefined };
     const isOpen = await this.#board?.show(activity).catch(() => false);
@@ -190,7 +191,7 @@ export class BoardConnection {
         // changes arrive first.
         if (why !== 'failed') return;
         this.close();
-        this.#set({ error: ownError(t, 'unread') });
+        this.#set({ error: pageError(t, 'unread') });
       },
     };
   }

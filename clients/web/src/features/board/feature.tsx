@@ -7,7 +7,7 @@ import { texts } from '../../platform/language/texts.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
 import { inPool } from '../../shell/dialogs.tsx';
 import type { DialogProps, Feature, PoolProps } from '../../shell/feature.ts';
-import { LiveBar, LiveBriefs, nameOf } from '../../shell/live/live-frames.tsx';
+import { LiveBar, MiniPanels, nameOf } from '../../shell/live/live-frames.tsx';
 import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { contentOnUse } from '../../ui/on-use.tsx';
@@ -44,7 +44,7 @@ function BoardDialog({ pool, onClose }: DialogProps & PoolProps) {
   return (
     <Dialog title={t('title')} onClose={onClose}>
       <Board pool={pool} />
-      <LiveBriefs />
+      <MiniPanels />
     </Dialog>
   );
 }

@@ -46,7 +46,7 @@ export class Stage {
     this.#still = new StillLayer(front, back);
     const repaint = () => {
       this.#still.invalidate();
-      if (!signal.aborted) this.#request();
+      if (!signal.aborted) this.#requestFrame();
     };
     this.images = new Images(editor.model.get, repaint);
     const resizing = new ResizeObserver(() => this.#measure());
@@ -57,8 +57,8 @@ export class Stage {
     // A phone discards the content of canvases while the page is in the background.
     for (const canvas of canvases) canvas.addEventListener('contextrestored', repaint, { signal });
     const ends = [
-      editor.subscribe(() => this.#request()),
-      connection.subscribe(() => this.#request()),
+      editor.subscribe(() => this.#requestFrame()),
+      connection.subscribe(() => this.#requestFrame()),
       editor.model.subscribe(({ shapes, images }) => {
         for (const change of shapes) this.#still.invalidate(change);
         for (const image of images) this.images.forget(image);
@@ -74,10 +74,10 @@ export class Stage {
     const { clientWidth: width, clientHeight: height } = this.#surface;
     if (width === 0 || height === 0) return;
     this.#editor.set({ camera: { ...this.#editor.state.camera, width, height } });
-    this.#request();
+    this.#requestFrame();
   }
 
-  #request(): void {
+  #requestFrame(): void {
     this.#frame ??= requestAnimationFrame(() => {
       this.#frame = undefined;
       this.#render();
@@ -100,7 +100,7 @@ export class Stage {
     }
     this.#hidden = hidden;
     const isBusy = this.#still.render({ camera, shapes: model.sorted, hidden, appearance });
-    if (isBusy) this.#request();
+    if (isBusy) this.#requestFrame();
     this.#surface.toggleAttribute('data-painting', isBusy);
 
     clear(this.#overlay, camera);
@@ -110,7 +110,7 @@ export class Stage {
       cost += costOf(shape, camera.zoom);
       paint(this.#overlay, shape, camera.zoom, appearance);
     }
-    this.#paintMarks();
+    this.#paintSelectionAndCursor();
   }
 
   /**
@@ -134,7 +134,7 @@ export class Stage {
     return changing;
   }
 
-  #paintMarks(): void {
+  #paintSelectionAndCursor(): void {
     const context = this.#overlay;
     const { motion, state } = this.#editor;
     const { pointer, selectingFrom, isKeyboard } = motion;

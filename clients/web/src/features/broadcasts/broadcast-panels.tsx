@@ -12,7 +12,7 @@ import { isSilenced, mayWrite } from '../../shell/rights.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { useObservable } from '../../ui/observable.ts';
-import { ownError } from '../../ui/own-error.ts';
+import { pageError } from '../../ui/own-error.ts';
 import { poolName } from '../../ui/pool-name.ts';
 import { useLeaveGuard } from '../../ui/use-leave-guard.ts';
 import { useSettled } from '../../ui/use-settled.ts';
@@ -33,9 +33,9 @@ import { type Sending, sending } from './sending.ts';
 import { t } from './texts.ts';
 import './broadcast.css';
 
-const OWNERS_ONLY = ownError(t, 'ownersOnly');
-const SILENCED = ownError(t, 'silenced');
-const BROKEN = ownError(t, 'broken');
+const OWNERS_ONLY = pageError(t, 'ownersOnly');
+const SILENCED = pageError(t, 'silenced');
+const BROKEN = pageError(t, 'broken');
 /** After this many seconds without a packet, the listener is told the likely reason. */
 const LONG_WAIT_SECONDS = 8;
 

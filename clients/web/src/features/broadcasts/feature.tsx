@@ -30,10 +30,11 @@ export const broadcasts: Feature = {
 /** More bars would cover the conversation, so only the broadcasts with the most listeners get one. */
 const BARS_MAX = 3;
 
-const isSource = (pool: PoolView) => pool.broadcasts?.some(({ isHere }) => isHere) === true;
+const isDeviceBroadcasting = (pool: PoolView) =>
+  pool.broadcasts?.some(({ isHere }) => isHere) === true;
 
 function broadcastChoice({ pool }: PoolProps): Choice | undefined {
-  const isSending = sending.get() !== undefined || isSource(pool);
+  const isSending = sending.get() !== undefined || isDeviceBroadcasting(pool);
   if (isSending || !mayWrite(pool)) return undefined;
   return {
     text: t('start'),
@@ -45,7 +46,8 @@ function broadcastChoice({ pool }: PoolProps): Choice | undefined {
 
 /** Says that another tab of this device is broadcasting, because only that tab shows the broadcast's panel. */
 function OwnBroadcastBar({ pool }: { readonly pool: PoolView }) {
-  const isElsewhere = useObservable(sending)?.choice.poolId !== pool.id && isSource(pool);
+  const isElsewhere =
+    useObservable(sending)?.choice.poolId !== pool.id && isDeviceBroadcasting(pool);
   // `isElsewhere` is also true for a moment while this page starts or ends a broadcast.
   if (!(useSettled(isElsewhere, false) && isElsewhere)) return null;
   return <LiveBar icon={<RadioTower aria-hidden="true" />} text={t('liveElsewhere')} />;

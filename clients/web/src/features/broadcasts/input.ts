@@ -6,7 +6,7 @@ import { NO_SCREEN } from '../../shell/live/capture/ask.ts';
 import type { Capture } from '../../shell/live/capture/capture.ts';
 import type { Sensor } from '../../shell/live/capture/devices.ts';
 import { SoundSources } from '../../shell/live/capture/sound-sources.ts';
-import { ownError } from '../../ui/own-error.ts';
+import { pageError } from '../../ui/own-error.ts';
 import { t } from './texts.ts';
 
 export type InputKind = 'microphone' | 'camera' | 'screen' | 'file';
@@ -39,7 +39,7 @@ const LIMITS = {
   file: { pixels: 1280 * 720, framesPerSecond: 24, bitsPerSecond: 1_500_000 },
 } as const;
 const SIDE_MAX = 4096;
-const UNPLAYABLE = ownError(t, 'unplayable');
+const UNPLAYABLE = pageError(t, 'unplayable');
 
 export interface InputChoice {
   readonly kind: InputKind;

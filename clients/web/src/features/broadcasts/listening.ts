@@ -12,7 +12,7 @@ import type {
 import { overrideSilentSwitch } from '../../platform/adapters/audio-session.ts';
 import { logged } from '../../platform/log.ts';
 import { Observable } from '../../ui/observable.ts';
-import { ownError } from '../../ui/own-error.ts';
+import { pageError } from '../../ui/own-error.ts';
 import { Loudness } from './loudness.ts';
 import { picturePlayer } from './picture-player.ts';
 import { PlayedMeter } from './played.ts';
@@ -45,7 +45,7 @@ export interface ListeningState {
   readonly error?: ActionError;
 }
 
-const CANNOT_DECODE = ownError(t, 'cannotDecode');
+const CANNOT_DECODE = pageError(t, 'cannotDecode');
 /**
  * The engine reports every second. If no report comes for this long, the engine has moved to another tab, so `listen`
  * is called again.
@@ -80,7 +80,7 @@ export class Listening {
   readonly poolId: Id;
   readonly broadcast: BroadcastView;
   readonly #rockpool: Rockpool;
-  readonly #obeySilentSwitch = overrideSilentSwitch();
+  readonly #endSilentSwitchOverride = overrideSilentSwitch();
   readonly #context: AudioContext;
   readonly #volume: GainNode;
   readonly #playout: Playout;
@@ -93,7 +93,7 @@ export class Listening {
   #session: ListeningSession | undefined;
   #attempt = 0;
   #wasRefused = false;
-  #watch: ReturnType<typeof setTimeout> | undefined;
+  #engineTimeout: ReturnType<typeof setTimeout> | undefined;
   #isStopped = false;
 
   constructor(rockpool: Rockpool, poolId: Id, broadcast: BroadcastView) {
@@ -139,7 +139,7 @@ export class Listening {
     if (this.#isStopped) return;
     const attempt = ++this.#attempt;
     const isCurrent = () => attempt === this.#attempt && !this.#isStopped;
-    this.#watchEngine();
+    this.#resetEngineTimeout();
     const result = await this.#rockpool.listen(this.poolId, this.broadcast.id, {
       onChunks: (chunks) => isCurrent() && this.#onChunks(chunks),
       onStatus: (status) => isCurrent() && this.#onStatus(status),
@@ -152,9 +152,9 @@ export class Listening {
     this.#wasRefused = !result.ok;
   }
 
-  #watchEngine(): void {
-    clearTimeout(this.#watch);
-    this.#watch = setTimeout(() => void this.#listen(), ENGINE_SILENCE_MS);
+  #resetEngineTimeout(): void {
+    clearTimeout(this.#engineTimeout);
+    this.#engineTimeout = setTimeout(() => void this.#listen(), ENGINE_SILENCE_MS);
   }
 
   #onChunks(chunks: readonly MediaChunk[]): void {
@@ -181,12 +181,15 @@ export class Listening {
     if (status.state === 'ended' || status.state === 'refused') {
       this.#playBuffered();
       // Stopping is delayed, because the end of the broadcast is still in the playout buffer.
-      clearTimeout(this.#watch);
-      this.#watch = setTimeout(() => this.#stop({ status }), this.#lastDueMs - performance.now());
+      clearTimeout(this.#engineTimeout);
+      this.#engineTimeout = setTimeout(
+        () => this.#stop({ status }),
+        this.#lastDueMs - performance.now(),
+      );
       return;
     }
     const isPlaying = status.state === 'playing';
-    this.#watchEngine();
+    this.#resetEngineTimeout();
     this.#playout.expect(status.roundTripMs ?? 0);
     if (this.#playout.isSettled(performance.now())) this.#playBuffered();
     // Only a broadcast with audio can count as paused. Without audio, long gaps between chunks are normal, as between
@@ -219,11 +222,11 @@ export class Listening {
   #stop(last: Partial<ListeningState>): void {
     if (this.#isStopped) return;
     this.#isStopped = true;
-    clearTimeout(this.#watch);
+    clearTimeout(this.#engineTimeout);
     this.#endSession();
     for (const player of Object.values(this.#players)) player?.close();
     void this.#context.close();
-    this.#obeySilentSwitch();
+    this.#endSilentSwitchOverride();
     this.state.change(last);
   }
 

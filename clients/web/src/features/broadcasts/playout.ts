@@ -20,10 +20,10 @@ const WINDOW_MS = 2_000;
 
 export class Playout {
   readonly #maxMs: number;
-  #usualMs: number;
+  #baseDelayMs: number;
   /** The shortest transit time (arrival time minus timestamp) in the previous and the current `WINDOW_MS`. */
-  #leastMs: readonly [number, number] = [Number.POSITIVE_INFINITY, Number.POSITIVE_INFINITY];
-  #windowMs = Number.NEGATIVE_INFINITY;
+  #minTransitMs: readonly [number, number] = [Number.POSITIVE_INFINITY, Number.POSITIVE_INFINITY];
+  #windowStartMs = Number.NEGATIVE_INFINITY;
   /** The difference between the time at which a chunk is due and its timestamp. */
   #offsetMs = 0;
   #settledMs: number | undefined;
@@ -31,21 +31,21 @@ export class Playout {
   #late: { readonly offsetMs: number; readonly atMs: number } | undefined;
 
   constructor(isFilm = false) {
-    this.#usualMs = isFilm ? FILM_PLAYOUT_MS : PLAYOUT_MS;
+    this.#baseDelayMs = isFilm ? FILM_PLAYOUT_MS : PLAYOUT_MS;
     this.#maxMs = isFilm ? 2 * FILM_PLAYOUT_MS : PLAYOUT_MAX_MS;
   }
 
   /** How long the fastest chunks wait between their arrival and being played. */
   get waitMs(): number {
-    if (this.#settledMs === undefined) return this.#usualMs;
-    return this.#offsetMs - Math.min(...this.#leastMs);
+    if (this.#settledMs === undefined) return this.#baseDelayMs;
+    return this.#offsetMs - Math.min(...this.#minTransitMs);
   }
 
   /** Adapts the initial delay to the round-trip time. Calls after the first chunk have no effect. */
   expect(roundTripMs: number): void {
     if (this.#settledMs !== undefined) return;
     const neededMs = Math.min(PLAYOUT_MS + ROUND_TRIPS * roundTripMs, PLAYOUT_MAX_MS);
-    this.#usualMs = Math.max(this.#usualMs, neededMs);
+    this.#baseDelayMs = Math.max(this.#baseDelayMs, neededMs);
   }
 
   /**
@@ -59,9 +59,9 @@ export class Playout {
   /** Only late audio increases the delay, because a late video frame is not lost but just shown late. */
   onArrived(timestampUs: number, nowMs: number, isSound = false): void {
     const differenceMs = nowMs - timestampUs / 1000;
-    const leastMs = this.#least(differenceMs, nowMs);
-    const usualMs = leastMs + this.#usualMs;
-    this.#settledMs ??= nowMs + this.#usualMs / 2;
+    const leastMs = this.#updateMinTransit(differenceMs, nowMs);
+    const usualMs = leastMs + this.#baseDelayMs;
+    this.#settledMs ??= nowMs + this.#baseDelayMs / 2;
     if (!this.isSettled(nowMs)) {
       this.#offsetMs = usualMs;
       return;
@@ -83,13 +83,13 @@ export class Playout {
     return timestampUs / 1000 + this.#offsetMs;
   }
 
-  #least(differenceMs: number, nowMs: number): number {
-    let [before, current] = this.#leastMs;
-    if (nowMs - this.#windowMs >= WINDOW_MS) {
+  #updateMinTransit(differenceMs: number, nowMs: number): number {
+    let [before, current] = this.#minTransitMs;
+    if (nowMs - this.#windowStartMs >= WINDOW_MS) {
       [before, current] = [current, Number.POSITIVE_INFINITY];
-      this.#windowMs = nowMs;
+      this.#windowStartMs = nowMs;
     }
-    this.#leastMs = [before, Math.min(current, differenceMs)];
-    return Math.min(...this.#leastMs);
+    this.#minTransitMs = [before, Math.min(current, differenceMs)];
+    return Math.min(...this.#minTransitMs);
   }
 }

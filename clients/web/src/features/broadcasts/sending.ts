@@ -10,7 +10,7 @@ import type {
 } from '@rockpool/client-core';
 import { logged } from '../../platform/log.ts';
 import { Observable } from '../../ui/observable.ts';
-import { ownError } from '../../ui/own-error.ts';
+import { pageError } from '../../ui/own-error.ts';
 import { canEncode, Encoder } from './encoder.ts';
 import { type Input, type InputChoice, openInput } from './input.ts';
 import { nextQuality } from './quality.ts';
@@ -43,7 +43,7 @@ export interface SendingState {
   readonly isBroken?: boolean;
 }
 
-export const CANNOT_ENCODE = ownError(t, 'cannotEncode');
+export const CANNOT_ENCODE = pageError(t, 'cannotEncode');
 
 /** A page sends one broadcast at a time. */
 export const sending = new Observable<Sending | undefined>(undefined);

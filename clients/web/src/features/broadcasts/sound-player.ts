@@ -49,7 +49,7 @@ export async function soundPlayer(
       );
   };
   return (
-    (await ownOpusDecoder(track, play).catch(logged('The decoder for Opus did not start.'))) ??
+    (await wasmOpusDecoder(track, play).catch(logged('The decoder for Opus did not start.'))) ??
     (await browserDecoder(track, play, playout))
   );
 }
@@ -65,7 +65,7 @@ async function browserDecoder(
   // wrong after a lost chunk.
   let timestamps: number[] = [];
   const output = (data: AudioData) => {
-    play(withEveryChannelHeard(bufferOf(data)), timestamps.shift() ?? 0);
+    play(downmixUnusualChannels(bufferOf(data)), timestamps.shift() ?? 0);
     data.close();
   };
   const error = (cause: unknown) => log.warn('The sound of a broadcast was not decoded.', cause);
@@ -104,7 +104,7 @@ function bufferOf(data: AudioData): AudioBuffer {
  * plays the first two, but a film's speech is in the third. Codecs order the remaining channels differently, so each of
  * those is added to both sides.
  */
-function withEveryChannelHeard(buffer: AudioBuffer): AudioBuffer {
+function downmixUnusualChannels(buffer: AudioBuffer): AudioBuffer {
   const { numberOfChannels, length, sampleRate } = buffer;
   if ([1, 2, 4, 6].includes(numberOfChannels)) return buffer;
   const stereo = new AudioBuffer({ numberOfChannels: 2, length, sampleRate });
@@ -124,7 +124,10 @@ function withEveryChannelHeard(buffer: AudioBuffer): AudioBuffer {
  * Decodes Opus with WebAssembly, because Safari has no AudioDecoder before version 26. Other browsers use this decoder
  * too, because their own passes each chunk to another thread and back, and so falls behind on a busy machine.
  */
-async function ownOpusDecoder({ codec, channels }: Track, play: Play): Promise<Player | undefined> {
+async function wasmOpusDecoder(
+  { codec, channels }: Track,
+  play: Play,
+): Promise<Player | undefined> {
   if (codec !== 'opus' || channels < 1 || channels > 2) return undefined;
   // An iPhone in Lockdown Mode has no WebAssembly.
   if (!('WebAssembly' in window)) return undefined;

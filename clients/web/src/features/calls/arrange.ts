@@ -28,7 +28,7 @@ const SMALL_SHARE = 0.4;
 const CORNER_SHARE = 0.3;
 
 /** The aspect ratio of a large tile without a picture. A fixed ratio leaves space for the small tiles. */
-const AVATAR_SHAPE = 4 / 3;
+const AVATAR_ASPECT_RATIO = 4 / 3;
 
 /**
  * Returns a box for each aspect ratio in `shapes`, in the same order. `large` is the index of the large tile; without
@@ -43,7 +43,7 @@ export function arrange(
   const others = shapes.toSpliced(large, 1);
   const [main, ...rest] =
     others.length > 1
-      ? centred(withStrip(area, shapes[large] ?? AVATAR_SHAPE, others), area)
+      ? centred(withStrip(area, shapes[large] ?? AVATAR_ASPECT_RATIO, others), area)
       : [
           ...centred(fitted(area, shapes[large]), area),
           ...others.map((shape) => inCorner(area, shape)),

@@ -37,7 +37,7 @@ const ICE_WAIT_MAX_MS = 30_000;
 const NO_PATH_MS = 20_000;
 /** The audio level, from 0 to 1, at which somebody counts as speaking. */
 const SPEAKING_LEVEL = 0.02;
-const SPEAKING_KEPT_MS = 600;
+const SPEAKING_HOLD_MS = 600;
 
 export class CallConnection {
   readonly state = new Observable<ConnectionState>({
@@ -56,7 +56,7 @@ export class CallConnection {
   #offeredRound = 0;
   /** Counts the attempts since the connection last worked. */
   #attempts = 0;
-  #errorMs: number | undefined = performance.now();
+  #disconnectedSinceMs: number | undefined = performance.now();
   #wasConnected = false;
   #offeredMs = Number.NEGATIVE_INFINITY;
   #isAnswered = false;
@@ -64,7 +64,7 @@ export class CallConnection {
   #requestedMs = Number.NEGATIVE_INFINITY;
   #spokeMs = Number.NEGATIVE_INFINITY;
   /** ICE candidates are buffered here until their session description has been sent. */
-  #early: string[] | undefined;
+  #bufferedCandidates: string[] | undefined;
   #isClosed = false;
 
   constructor(deps: PeerDeps) {
@@ -74,17 +74,17 @@ export class CallConnection {
   check(): void {
     const nowMs = performance.now();
     const isConnected = this.#connection?.connectionState === 'connected';
-    this.#errorMs = isConnected ? undefined : (this.#errorMs ?? nowMs);
+    this.#disconnectedSinceMs = isConnected ? undefined : (this.#disconnectedSinceMs ?? nowMs);
     this.#wasConnected ||= isConnected;
     if (isConnected) [this.#attempts, this.#answerWaitMs] = [0, ANSWER_WAIT_MS];
     else this.restart();
     const [heard] = this.#connection?.getReceivers()[0]?.getSynchronizationSources() ?? [];
     if (isConnected && (heard?.audioLevel ?? 0) > SPEAKING_LEVEL) this.#spokeMs = nowMs;
     const waiting = this.#wasConnected ? 'reconnecting' : 'connecting';
-    const errorMs = this.#errorMs ?? nowMs;
+    const errorMs = this.#disconnectedSinceMs ?? nowMs;
     const error = nowMs - errorMs > NO_PATH_MS ? 'noPath' : waiting;
     const phase = isConnected ? 'connected' : error;
-    const isSpeaking = nowMs - this.#spokeMs < SPEAKING_KEPT_MS;
+    const isSpeaking = nowMs - this.#spokeMs < SPEAKING_HOLD_MS;
     const before = this.state.get();
     if (phase !== before.phase || isSpeaking !== before.isSpeaking)
       this.state.change({ phase, isSpeaking });
@@ -97,7 +97,7 @@ export class CallConnection {
       const iceMs = Math.min(ICE_WAIT_MAX_MS, ICE_WAIT_MS * Math.max(1, this.#attempts));
       if (nowMs - this.#offeredMs < (this.#isAnswered ? iceMs : this.#answerWaitMs)) return;
       [this.#offeredMs, this.#isAnswered] = [nowMs, false];
-      this.#step(() => this.#offer());
+      this.#enqueue(() => this.#offer());
     } else if (nowMs - this.#requestedMs >= REQUEST_PAUSE_MS) {
       this.#requestedMs = nowMs;
       this.#deps.signal({ kind: 'request', round: this.#offeredRound, text: '' });
@@ -115,12 +115,12 @@ export class CallConnection {
       // has dropped the connection. A new offer is then made at once.
       if (round === 0 && performance.now() - this.#offeredMs >= REQUEST_PAUSE_MS) {
         this.#offeredMs = Number.NEGATIVE_INFINITY;
-        this.#step(async () => void (this.#connection?.remoteDescription && this.#discard()));
+        this.#enqueue(async () => void (this.#connection?.remoteDescription && this.#discard()));
       }
       this.restart();
     }
     if (kind === 'offer' && !isOffering) this.#offeredRound = Math.max(this.#offeredRound, round);
-    this.#step(async () => {
+    this.#enqueue(async () => {
       // Signals of replaced offers are skipped, because answering them would delay the answer to the newest offer too.
       if (round < this.#offeredRound) return;
       if (kind === 'offer' && !isOffering && round > this.#round) await this.#answer(round, text);
@@ -138,7 +138,7 @@ export class CallConnection {
 
   /** The owner of this connection calls this method when the result of `deps.sent()` has changed. */
   onSentChanged(): void {
-    this.#step(() => this.#applyTracks());
+    this.#enqueue(() => this.#applyTracks());
   }
 
   close(): void {
@@ -153,7 +153,7 @@ export class CallConnection {
   }
 
   /** Queues a step of the negotiation. A failed step leaves the connection unconnected, which `check` notices. */
-  #step(run: () => Promise<void>): void {
+  #enqueue(run: () => Promise<void>): void {
     this.#steps
       .run(() => (this.#isClosed ? undefined : run()))
       .catch(logged('A step of connecting a call failed.'));
@@ -180,7 +180,7 @@ export class CallConnection {
 
   async #offer(): Promise<void> {
     const connection = await this.#configured();
-    this.#early = [];
+    this.#bufferedCandidates = [];
     await connection.setLocalDescription(await connection.createOffer({ iceRestart: true }));
     // Round numbers come from the clock, so that a new connection's rounds are higher than those of an abandoned
     // connection.
@@ -192,7 +192,7 @@ export class CallConnection {
     const before = this.#connection?.remoteDescription?.sdp ?? sdp;
     if (certificateOf(before) !== certificateOf(sdp)) this.#discard();
     const connection = await this.#configured();
-    [this.#round, this.#early] = [round, []];
+    [this.#round, this.#bufferedCandidates] = [round, []];
     await connection.setRemoteDescription({ type: 'offer', sdp });
     for (const transceiver of connection.getTransceivers().slice(0, SLOTS.length))
       transceiver.direction = 'sendrecv';
@@ -202,14 +202,14 @@ export class CallConnection {
   }
 
   #sendDescription(kind: 'offer' | 'answer', { localDescription }: RTCPeerConnection): void {
-    const early = this.#early ?? [];
-    this.#early = undefined;
+    const early = this.#bufferedCandidates ?? [];
+    this.#bufferedCandidates = undefined;
     this.#deps.signal({ kind, round: this.#round, text: localDescription?.sdp ?? '' });
     for (const candidate of early) this.#sendCandidate(candidate);
   }
 
   #sendCandidate(text: string): void {
-    if (this.#early !== undefined) this.#early.push(text);
+    if (this.#bufferedCandidates !== undefined) this.#bufferedCandidates.push(text);
     else this.#deps.signal({ kind: 'candidate', round: this.#round, text });
   }
 

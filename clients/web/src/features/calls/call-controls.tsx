@@ -40,7 +40,7 @@ export function MediaControls({ media }: Props) {
 }
 
 /** The controls of a minimised call: only the buttons that turn off whatever is being sent. */
-export function BriefControls({ media }: Props) {
+export function CompactControls({ media }: Props) {
   const { tracks } = useObservable(media.state);
   return (
     <>

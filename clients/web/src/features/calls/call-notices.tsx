@@ -3,10 +3,10 @@
 import type { PoolView } from '@rockpool/client-core';
 import { useEffect, useState } from 'react';
 import { fromEngine } from '../../platform/language/language.ts';
-import { useSendApart } from '../../shell/composer/use-outbox.ts';
+import { useSendFromForm } from '../../shell/composer/use-outbox.ts';
 import { CaptureNotices, LiveNotice } from '../../shell/live/capture/capture-notices.tsx';
 import { nameOf } from '../../shell/live/live-frames.tsx';
-import { drawAll, useSlots } from '../../shell/slots.ts';
+import { renderSlot, useSlots } from '../../shell/slots.ts';
 import { Button } from '../../ui/button.tsx';
 import { useObservable } from '../../ui/observable.ts';
 import { OperatorContact } from '../../ui/operator.tsx';
@@ -68,7 +68,7 @@ export function CallNotices({ call, pool }: CallProps) {
   };
   return (
     <div className="call-notes">
-      {pool && !isPreview && drawAll(callLines, { pool })}
+      {pool && !isPreview && renderSlot(callLines, { pool })}
       {pool && !isPreview && !pool.ownCall && !pool.awaitedInCall && partners.length === 0 && (
         <Invitation pool={pool} />
       )}
@@ -91,7 +91,7 @@ export function CallNotices({ call, pool }: CallProps) {
 
 /** Offers to invite the other members with a message, for calls that do not ring on their devices. */
 function Invitation({ pool }: { readonly pool: PoolView }) {
-  const sendText = useSendApart(pool, 'public');
+  const sendText = useSendFromForm(pool, 'public');
   const [isSent, setIsSent] = useState(false);
   const send = () => sendText({ text: t('come') }, () => setIsSent(true));
   return (

@@ -9,7 +9,7 @@ import { keepPlaying, TrackVideo } from '../../shell/live/capture/playback.tsx';
 import { IconButton } from '../../ui/button.tsx';
 import { useObservable } from '../../ui/observable.ts';
 import type { Calling } from './calling.ts';
-import { largeOf, tilesOf } from './partners.ts';
+import { largeTileOf, tilesOf } from './partners.ts';
 import { t } from './texts.ts';
 import { useTone } from './use-tone.ts';
 
@@ -75,7 +75,7 @@ function useFloatingTrack(call: Calling): MediaStreamTrack | undefined {
   const { partners, ...keys } = useObservable(call.state);
   if (!document.pictureInPictureEnabled) return undefined;
   const tiles = tilesOf(partners, undefined);
-  return largeOf(tiles, keys)?.track ?? tiles.find(({ track }) => track)?.track;
+  return largeTileOf(tiles, keys)?.track ?? tiles.find(({ track }) => track)?.track;
 }
 
 /**

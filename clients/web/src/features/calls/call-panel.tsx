@@ -6,11 +6,11 @@ import { createPortal } from 'react-dom';
 import { isolated } from '../../platform/language/isolated.ts';
 import {
   isConversationCovered,
-  LiveBriefs,
   LivePanel,
+  MiniPanels,
   POOL_GONE,
-  useFocusHandedOn,
   usePool,
+  useRefocusOnUnmount,
 } from '../../shell/live/live-frames.tsx';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
@@ -18,7 +18,7 @@ import { useObservable } from '../../ui/observable.ts';
 import { poolName } from '../../ui/pool-name.ts';
 import { useLeaveGuard } from '../../ui/use-leave-guard.ts';
 import { useWakeLock } from '../../ui/use-wake-lock.ts';
-import { BriefControls, HangUpButton, MediaControls, usePushToTalk } from './call-controls.tsx';
+import { CompactControls, HangUpButton, MediaControls, usePushToTalk } from './call-controls.tsx';
 import { CallFacts, CallNotices } from './call-notices.tsx';
 import { FloatButton, FloatingVideo, Voices } from './call-output.tsx';
 import { type CallProps, CallTiles } from './call-tiles.tsx';
@@ -87,13 +87,13 @@ function SmallCall({ call, pool, title, floatButton }: ViewProps) {
       facts={<CallFacts {...{ call, pool }} />}
       brief={
         <>
-          <BriefControls media={call.media} />
+          <CompactControls media={call.media} />
           {last}
         </>
       }
       controls={
         <>
-          <BriefControls media={call.media} />
+          <CompactControls media={call.media} />
           {floatButton}
           {last}
         </>
@@ -151,7 +151,7 @@ function LargeCall({ call, pool, title, floatButton }: ViewProps) {
           <HangUpButton call={call} />
         )}
       </div>
-      <LiveBriefs />
+      <MiniPanels />
     </dialog>,
     document.body,
   );
@@ -159,7 +159,7 @@ function LargeCall({ call, pool, title, floatButton }: ViewProps) {
 
 /** A modal dialog keeps the focus inside, and closes with Escape and with Back on Android. */
 function useCoveringDialog() {
-  const dialog = useFocusHandedOn<HTMLDialogElement>();
+  const dialog = useRefocusOnUnmount<HTMLDialogElement>();
   useLayoutEffect(() => {
     const element = dialog.current;
     element?.showModal();

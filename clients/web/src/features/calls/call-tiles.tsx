@@ -14,7 +14,7 @@ import { PoolAvatar } from '../../ui/pool-avatar.tsx';
 import { poolName } from '../../ui/pool-name.ts';
 import { arrange, type Box, type Size } from './arrange.ts';
 import type { Calling } from './calling.ts';
-import { type CallTile, largeOf, speaks, tilesOf } from './partners.ts';
+import { type CallTile, largeTileOf, speaks, tilesOf } from './partners.ts';
 import { t } from './texts.ts';
 
 export interface CallProps {
@@ -23,7 +23,7 @@ export interface CallProps {
 }
 
 /** A picture is assumed to have this aspect ratio until its first frame has arrived. */
-const USUAL_SHAPE = 16 / 9;
+const DEFAULT_ASPECT_RATIO = 16 / 9;
 
 export function CallTiles({ call, pool }: CallProps) {
   const { partners, isLarge, ...keys } = useObservable(call.state);
@@ -31,17 +31,17 @@ export function CallTiles({ call, pool }: CallProps) {
   const [list, area] = useArea();
   const [shapes, setShapes] = useState<Readonly<Record<string, number>>>({});
   const tiles = tilesOf(partners, sent.hasCamera ? tracks.camera : undefined);
-  const large = isLarge ? largeOf(tiles, keys) : undefined;
+  const large = isLarge ? largeTileOf(tiles, keys) : undefined;
   const boxes = arrange(
     area,
-    tiles.map(({ key, track }) => track && (shapes[key] ?? USUAL_SHAPE)),
+    tiles.map(({ key, track }) => track && (shapes[key] ?? DEFAULT_ASPECT_RATIO)),
     large && tiles.indexOf(large),
   );
   // Until somebody joins, the caller sees the avatar and name of the pool or person being called.
   if (pool && !keys.isPreview && tiles.length === 1 && !sent.hasCamera && !sent.hasScreen) {
     return (
       <ul ref={list} className="call-tiles" aria-label={t('people')}>
-        <li className="call-tile" data-large={isLarge} style={placeOf(boxes[0])}>
+        <li className="call-tile" data-large={isLarge} style={styleOfBox(boxes[0])}>
           <PoolAvatar pool={pool} isOwn={pool.members[0]?.userId === pool.id} />
           <p className="small">
             <bdi>{poolName(pool)}</bdi>
@@ -67,7 +67,7 @@ export function CallTiles({ call, pool }: CallProps) {
   );
 }
 
-function placeOf(box: Box | undefined) {
+function styleOfBox(box: Box | undefined) {
   return box && { insetInlineStart: box.x, top: box.y, width: box.width, height: box.height };
 }
 
@@ -111,7 +111,7 @@ function Tile({ call, pool, tile, box, isLarge, canPin, onShape }: TileProps) {
       data-look={variant}
       data-large={isLarge}
       data-speaking={!variant && partner && speaks(partner)}
-      style={placeOf(box)}
+      style={styleOfBox(box)}
     >
       {track ? (
         <TrackVideo ref={video} isOwnCamera={variant === 'own'} {...{ track, onShape }} />

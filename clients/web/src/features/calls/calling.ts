@@ -13,7 +13,7 @@ import type {
 import { browserNetwork } from '../../platform/adapters/network.ts';
 import { logged } from '../../platform/log.ts';
 import { Observable } from '../../ui/observable.ts';
-import { ownError } from '../../ui/own-error.ts';
+import { pageError } from '../../ui/own-error.ts';
 import { CallConnection, CHECK_MS } from './call-connection.ts';
 import { OwnMedia } from './own-media.ts';
 import { nextSpeaker, type Partner, type Speaker } from './partners.ts';
@@ -48,11 +48,11 @@ export interface CallStart {
   readonly isAnswer?: boolean;
 }
 
-const ENDS = {
-  full: ownError(t, 'full'),
-  left: ownError(t, 'ended'),
-  alone: ownError(t, 'alone'),
-  unconnected: ownError(t, 'unconnected'),
+const END_ERRORS = {
+  full: pageError(t, 'full'),
+  left: pageError(t, 'ended'),
+  alone: pageError(t, 'alone'),
+  unconnected: pageError(t, 'unconnected'),
 };
 /**
  * The engine reports every second. If no report comes for this long, the engine has moved to another tab, so the call
@@ -90,7 +90,7 @@ export class Calling {
   #attempt = 0;
   #beganMs = 0;
   #wasRefused = false;
-  #watch: ReturnType<typeof setTimeout> | undefined;
+  #engineTimeout: ReturnType<typeof setTimeout> | undefined;
 
   constructor(rockpool: Rockpool, poolId: Id, start: CallStart) {
     this.#rockpool = rockpool;
@@ -107,7 +107,7 @@ export class Calling {
     };
     addEventListener('pagehide', () => this.leave({ isAway: true }), { signal });
     this.media.state.subscribe(() => {
-      this.#use((call) => call.setMedia(this.#sentMedia()));
+      this.#tellEngine((call) => call.setMedia(this.#sentMedia()));
       this.#eachConnection((connection) => connection.onSentChanged());
     });
     if (start.isMuted) this.media.setMuted(true);
@@ -133,7 +133,7 @@ export class Calling {
     const ended = new Promise((resolve) => signal.addEventListener('abort', resolve));
     navigator.locks
       ?.request(CALL_LOCK, { steal: true }, () => ended)
-      .catch((cause) => cause?.name === 'AbortError' && this.#end(ENDS.left));
+      .catch((cause) => cause?.name === 'AbortError' && this.#end(END_ERRORS.left));
   }
 
   leave({ isAway = false } = {}): void {
@@ -150,12 +150,12 @@ export class Calling {
         this.#beganMs = Date.now() - lastedMs;
         // A call that is over needs no error, because its entry in the conversation shows the outcome.
         if (reason === 'over') this.leave();
-        else if (end) this.#end(ENDS[reason ?? end]);
+        else if (end) this.#end(END_ERRORS[reason ?? end]);
         else this.#onOthers(others);
       },
       onSignal: (id, signal) => this.#connectionOf(id)?.onSignal(signal),
     };
-    this.#watchEngine();
+    this.#resetEngineTimeout();
     const joined = await this.#rockpool.joinCall(this.poolId, this.#sentMedia(), events);
     // A failed first attempt is final. A later attempt may reach an engine that has just moved to another tab and does
     // not know the call yet, so it must fail twice in a row.
@@ -166,19 +166,19 @@ export class Calling {
     // A failure to ring is ignored: the caller then sees no ringing status, and can still invite the others with a
     // message.
     if (attempt === 1 && isCurrent() && !this.#isAnswer) void this.#rockpool.ring(this.poolId);
-    this.#use((call) =>
+    this.#tellEngine((call) =>
       this.#ended.signal.aborted ? call.leave() : call.setMedia(this.#sentMedia()),
     );
   }
 
-  #watchEngine(): void {
-    clearTimeout(this.#watch);
-    this.#watch = setTimeout(() => void this.#join(), ENGINE_SILENCE_MS);
+  #resetEngineTimeout(): void {
+    clearTimeout(this.#engineTimeout);
+    this.#engineTimeout = setTimeout(() => void this.#join(), ENGINE_SILENCE_MS);
   }
 
   #onOthers(callers: readonly OtherCaller[]): void {
     const before = this.#others;
-    this.#watchEngine();
+    this.#resetEngineTimeout();
     if (JSON.stringify(callers) === JSON.stringify(before.map(({ caller }) => caller))) return;
     const others = callers.map((caller) => {
       return {
@@ -217,7 +217,7 @@ export class Calling {
   #createConnection({ link, isOffering }: OtherCaller): CallConnection {
     const created = new CallConnection({
       isOffering,
-      signal: (signal) => this.#use((call) => call.signal(link, signal)),
+      signal: (signal) => this.#tellEngine((call) => call.signal(link, signal)),
       paths: async () => this.#call?.paths(),
       sent: () => ({ ...this.media.state.get(), others: this.#others.length }),
     });
@@ -238,7 +238,7 @@ export class Calling {
   }
 
   /** Passes a change to the engine. That fails if the engine's tab has been closed, which is only logged. */
-  #use(run: (call: Call) => unknown): void {
+  #tellEngine(run: (call: Call) => unknown): void {
     if (this.#call !== undefined)
       Promise.resolve(run(this.#call)).catch(
         logged('The engine did not hear of a change in the call.'),
@@ -248,8 +248,8 @@ export class Calling {
   #end(error: ActionError | undefined, isAway = true): void {
     if (this.#ended.signal.aborted) return;
     this.#ended.abort();
-    clearTimeout(this.#watch);
-    this.#use((call) => call.leave({ isAway }));
+    clearTimeout(this.#engineTimeout);
+    this.#tellEngine((call) => call.leave({ isAway }));
     this.#eachConnection((connection) => connection.close());
     this.#others = [];
     this.media.capture.close();

@@ -2,20 +2,20 @@
 // is muted.
 
 import type { CallMedia } from '@rockpool/client-core';
-import { keepIfPossible, pageStorage } from '../../platform/adapters/borrowed-computer.ts';
+import { pageStorage, storeIfPossible } from '../../platform/adapters/borrowed-computer.ts';
 import { Capture } from '../../shell/live/capture/capture.ts';
 import { Observable } from '../../ui/observable.ts';
 import type { Tracks } from './call-connection.ts';
 import { SoundMix } from './sound-mix.ts';
 
-interface Wishes {
+interface MicrophoneControls {
   readonly isMuted: boolean;
   /** With push-to-talk, the microphone is on only while `isTalking` is true. */
   readonly isPushToTalk: boolean;
   readonly isTalking: boolean;
 }
 
-export interface OwnMediaState extends Wishes {
+export interface OwnMediaState extends MicrophoneControls {
   readonly tracks: Tracks;
   /** The media state that is announced to the other devices. */
   readonly sent: CallMedia;
@@ -49,12 +49,12 @@ export class OwnMedia {
   }
 
   setPushToTalk(isPushToTalk: boolean): void {
-    keepIfPossible(PUSH_TO_TALK_KEY, isPushToTalk ? 'on' : '');
+    storeIfPossible(PUSH_TO_TALK_KEY, isPushToTalk ? 'on' : '');
     // Turning push-to-talk off mutes the microphone, so that the person is not suddenly heard.
     this.#change({ isPushToTalk, isTalking: false, isMuted: !isPushToTalk });
   }
 
-  #change(part: Partial<Wishes>): void {
+  #change(part: Partial<MicrophoneControls>): void {
     const wishes = { ...this.state.get(), ...part };
     const { tracks, paused } = this.capture.state.get();
     const { microphone, camera, screen, screenSound } = tracks;

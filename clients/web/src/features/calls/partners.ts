@@ -12,7 +12,7 @@ export interface Speaker {
 }
 
 /** The speaker's tile stays large for this long after their last word, so that the picture does not jump with each "yes". */
-const SPEAKER_KEPT_MS = 1_500;
+const SPEAKER_HOLD_MS = 1_500;
 
 /**
  * Returns whether a participant's page or network is gone. `isSilent` only says that the engine gets no messages from
@@ -33,7 +33,7 @@ export function nextSpeaker(
   const speaking = partners.filter(speaks).map(({ link }) => link);
   if (before && speaking.includes(before.link)) return { ...before, spokeMs: nowMs };
   const [link] = speaking;
-  const isKept = before !== undefined && nowMs - before.spokeMs < SPEAKER_KEPT_MS;
+  const isKept = before !== undefined && nowMs - before.spokeMs < SPEAKER_HOLD_MS;
   return link === undefined || isKept ? before : { link, spokeMs: nowMs };
 }
 
@@ -69,7 +69,7 @@ export function tilesOf(
  * Returns the tile to show large: the pinned tile, or else a shared screen, or else the speaker. A group without
  * pictures has no large tile.
  */
-export function largeOf(
+export function largeTileOf(
   tiles: readonly CallTile[],
   keys: { readonly pinned?: string | undefined; readonly speaker?: string | undefined },
 ): CallTile | undefined {

@@ -74,7 +74,12 @@ export const chats: Feature = {
       isChatInvite && { railLine: poolListText('chatInvite', { name: shownName(author) }) },
   ],
   memberButtons: [ChatButton],
-  pageParts: [Opening, FinishOpening, FollowMessage, notBorrowed(FollowRequest)],
+  pageParts: [
+    OpeningChatDialog,
+    ResumeOpeningChat,
+    RedirectToWhisper,
+    notBorrowed(AcceptRequestInUrl),
+  ],
   railRows: [Requests, PoolRequests],
   poolBars: [
     ({ pool: { id, wasChatUntil: third } }) =>
@@ -148,7 +153,7 @@ async function openChat(rockpool: Rockpool, poolId: Id, person: PersonView): Pro
  * A dialog that covers the current pool until the private chat has opened, so that nothing private is typed into the
  * pool's message field. The person can already type into the dialog's own field.
  */
-function Opening() {
+function OpeningChatDialog() {
   const chat = useObservable(opening);
   const { userId = '' } = useView().me ?? {};
   return (
@@ -178,7 +183,7 @@ function Opening() {
 }
 
 /** Resumes opening a chat for which the person has already sent a text, after the page was closed or offline. */
-function FinishOpening() {
+function ResumeOpeningChat() {
   const { rockpool } = useServices();
   const { me, server } = useView();
   const { outbox } = useSender();
@@ -195,7 +200,7 @@ function FinishOpening() {
 }
 
 /** A whisper's notification may link to another pool than the one that shows the whisper. This switches to that one. */
-function FollowMessage() {
+function RedirectToWhisper() {
   const { poolId, entryId } = usePlace();
   const { pools } = useView();
   const isNamed = (it: Entry) => it.id === entryId && 'whisperTo' in it;
@@ -211,7 +216,7 @@ function FollowMessage() {
  * Accepts a chat request when the URL names the requested chat. That happens when the person opens the notification for
  * the chat's first message, before this device has joined the chat.
  */
-function FollowRequest() {
+function AcceptRequestInUrl() {
   const { rockpool } = useServices();
   const { poolId } = usePlace();
   const { pools, server } = useView();

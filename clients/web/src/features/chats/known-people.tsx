@@ -65,13 +65,15 @@ export function AddPeopleDialog({ pool, pools, onClose }: DialogProps & PoolProp
     <Dialog title={t('add.title', { pool: poolName(pool) })} onClose={onClose}>
       <p className="soft">{t('add.hint')}</p>
       <People people={knownPeople(others).filter(({ userId }) => !members.has(userId))}>
-        {(person, label) => <Adding {...{ pool, person, label }} />}
+        {(person, label) => <AddPersonRow {...{ pool, person, label }} />}
       </People>
     </Dialog>
   );
 }
 
-function Adding(props: PoolProps & { readonly person: KnownPerson; readonly label: ReactNode }) {
+function AddPersonRow(
+  props: PoolProps & { readonly person: KnownPerson; readonly label: ReactNode },
+) {
   const { pool, person } = props;
   const { rockpool } = useServices();
   const { busy, error, run } = useAction();

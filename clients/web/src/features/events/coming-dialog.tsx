@@ -1,7 +1,7 @@
 // The dialog that lists the upcoming dates of a pool's events, each with this person's answer.
 
 import type { DateChange, EventAnswer, EventPlan, ListedDate } from '@rockpool/client-core';
-import { areTimes, DATES_LISTED, overMsOf } from '@rockpool/client-core/events';
+import { areValidTimes, DATES_LISTED, overMsOf } from '@rockpool/client-core/events';
 import { Pencil } from 'lucide-react';
 import { type FormEvent, useId, useState } from 'react';
 import { openDialog, openEntry } from '../../platform/place/use-place.ts';
@@ -143,7 +143,7 @@ function DateDialog(
   const { busy, error, run } = useAction();
   const [typed, setTyped] = useState(typedTimes(date));
   const times = timesIn(typed);
-  const isPast = areTimes(times) && overMsOf(times, date.zone) <= Date.now();
+  const isPast = areValidTimes(times) && overMsOf(times, date.zone) <= Date.now();
   const send = async (change: DateChange) => {
     const sent = await run(() =>
       rockpool.changeEventDate(pool.id, date.entryId, date.date, change),
@@ -178,7 +178,12 @@ function DateDialog(
               {t('date.cancel')}
             </Button>
           )}
-          <Button variant="primary" type="submit" busy={busy} disabled={!areTimes(times) || isPast}>
+          <Button
+            variant="primary"
+            type="submit"
+            busy={busy}
+            disabled={!areValidTimes(times) || isPast}
+          >
             {t(date.isCancelled ? 'date.restore' : 'date.move')}
           </Button>
         </div>

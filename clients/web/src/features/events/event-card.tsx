@@ -1,7 +1,7 @@
 // The card of an event in the conversation, and the short messages that remind of an event or report a change to it.
 
 import type { EventPlan, PlannedEvent, Times } from '@rockpool/client-core';
-import { lineInText, lineInWords } from '@rockpool/client-core/events';
+import { lineInWords, parseEventLine } from '@rockpool/client-core/events';
 import { BellRing, CalendarDays, CalendarPlus, MapPin, Repeat } from 'lucide-react';
 import { useState } from 'react';
 import { openDialog } from '../../platform/place/use-place.ts';
@@ -16,12 +16,12 @@ import { useAction } from '../../ui/use-action.ts';
 import { download } from '../files/save-to-disk.ts';
 import { Voting } from '../polls/poll-card.tsx';
 import { inMenu, lineWords } from './menu-texts.ts';
-import { ANSWERS, dayInWords, startThereInWords, t, timesInWords } from './texts.ts';
+import { ANSWERS, dayInWords, startInEventZoneInWords, t, timesInWords } from './texts.ts';
 import './events.css';
 
-const UNANSWERED_SHOWN = 40;
+const UNANSWERED_NAMES_MAX = 40;
 /** A link longer than this would fill a phone's screen, so only its host name is shown. */
-const LINK_SHOWN = 60;
+const LINK_LENGTH_MAX = 60;
 
 export function EventCard({ entry, tabIndex, mark }: MessageBodyProps) {
   const { rockpool } = useServices();
@@ -98,7 +98,7 @@ function Unanswered({ entry, event, tabIndex }: MessageProps & { readonly event:
     <>
       {unanswered.length > 0 && (
         <p className="soft small">
-          {t('unanswered', { names: namesInWords(unanswered, members, UNANSWERED_SHOWN) })}
+          {t('unanswered', { names: namesInWords(unanswered, members, UNANSWERED_NAMES_MAX) })}
         </p>
       )}
       {organizes && unanswered.some((userId) => userId !== me.userId) && (
@@ -122,7 +122,7 @@ function Unanswered({ entry, event, tabIndex }: MessageProps & { readonly event:
 /** Shows a reminder, the notice of a change, or a forwarded event. */
 export function EventLine({ entry, tabIndex, mark }: MessageBodyProps) {
   const text = entry.kind === 'text' ? entry.text : '';
-  const place = lineInText(text)?.place;
+  const place = parseEventLine(text)?.place;
   return (
     <>
       <div className="event-line">
@@ -144,7 +144,7 @@ export function EventFacts(props: {
   readonly tabIndex?: number;
 }) {
   const { plan, date, tabIndex = 0 } = props;
-  const there = startThereInWords(date, plan.zone);
+  const there = startInEventZoneInWords(date, plan.zone);
   return (
     <span className="event-facts" data-cancelled={date.isCancelled}>
       {date.isCancelled && <strong>{t('cancelled')}</strong>}
@@ -183,7 +183,7 @@ export function EventNotes(props: { readonly plan: EventPlan; readonly tabIndex?
 }
 
 function shownLink(text: string, href: string): string {
-  const host = text.length > LINK_SHOWN && URL.canParse(href) && new URL(href).host;
+  const host = text.length > LINK_LENGTH_MAX && URL.canParse(href) && new URL(href).host;
   return host ? `${host}/…` : text;
 }
 

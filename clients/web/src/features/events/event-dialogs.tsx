@@ -2,13 +2,13 @@
 
 import type { EventPlan, Id, PoolView } from '@rockpool/client-core';
 import {
-  areTimes,
+  areValidTimes,
   cleanPlan,
   clockAt,
   clockMs,
   DAY_MS,
   dayOf,
-  isClock,
+  isValidLocalTime,
   lastDayOf,
   NOTES_BYTES_MAX,
   nextWeek,
@@ -23,7 +23,7 @@ import {
 import { type FormEvent, type ReactNode, useId } from 'react';
 import { useServices, useView } from '../../platform/services.ts';
 import { useFormDraft } from '../../shell/composer/use-form-draft.ts';
-import { useSendApart } from '../../shell/composer/use-outbox.ts';
+import { useSendFromForm } from '../../shell/composer/use-outbox.ts';
 import type { PoolProps, PopupProps } from '../../shell/feature.ts';
 import { useMessageContext } from '../../shell/message/message-context.ts';
 import { Button } from '../../ui/button.tsx';
@@ -76,7 +76,7 @@ function PlanForm(
     onChange: ({ target }: { target: HTMLInputElement }) => change({ [name]: target.value }),
   });
   const plan = planIn(form, zone);
-  const single = form.repeat === 'once' && areTimes(timesIn(form)) ? timesIn(form) : undefined;
+  const single = form.repeat === 'once' && areValidTimes(timesIn(form)) ? timesIn(form) : undefined;
   const last = (plan && plannedSlots({ plan, firstDay: dayOf(plan.start) }).at(-1)) ?? single;
   const isPast = last !== undefined && overMsOf(last, zone) <= Date.now();
   const keptDays = pool.rules?.keptDays ?? 0;
@@ -116,9 +116,12 @@ function RepeatFields(props: {
 }) {
   const { form, lastDay, change } = props;
   const dates = { ...form, title: t('title'), place: '', notes: '', end: '' };
-  const isWrong = isClock(form.start) && form.until !== '' && planIn(dates, 'UTC') === undefined;
+  const isWrong =
+    isValidLocalTime(form.start) && form.until !== '' && planIn(dates, 'UTC') === undefined;
   const limitHint = lastDay && t('until.limit', { day: dayInWords(lastDay) });
-  const usual = isClock(form.start) ? dayOf(clockAt(clockMs(form.start) + SERIES_DEFAULT_MS)) : '';
+  const usual = isValidLocalTime(form.start)
+    ? dayOf(clockAt(clockMs(form.start) + SERIES_DEFAULT_MS))
+    : '';
   const until = form.until || (lastDay && lastDay < usual ? lastDay : usual);
   return (
     <>
@@ -180,7 +183,7 @@ export function PlanDialog(
   },
 ) {
   const { pool, copy, copyOf, onClose } = props;
-  const send = useSendApart(pool, 'public');
+  const send = useSendFromForm(pool, 'public');
   return (
     <Dialog title={copy?.title ?? inMenu('plan')} onClose={onClose}>
       {props.children}

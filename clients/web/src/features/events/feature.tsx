@@ -1,7 +1,7 @@
 // The feature for events and series of events. An event is a poll with a title, times and a place, whose answers are
 // yes, maybe and no.
 
-import { lineInText, lineInWords, startInWords } from '@rockpool/client-core/events';
+import { lineInWords, parseEventLine, startInWords } from '@rockpool/client-core/events';
 import {
   CalendarCog,
   CalendarDays,
@@ -42,7 +42,8 @@ const AttendanceDialog = dialogOnUse(
 );
 
 const mayPlan = (pool: PoolRights) => mayWrite(pool) && maySend(pool);
-const isLine = (entry: Message) => entry.kind === 'text' && lineInText(entry.text) !== undefined;
+const isLine = (entry: Message) =>
+  entry.kind === 'text' && parseEventLine(entry.text) !== undefined;
 
 /** Posting a copy of an event that is not over cancels the original, so only the event's organisers may do that. */
 function mayPostAgain({ event }: Message): boolean {
@@ -71,7 +72,7 @@ export const events: Feature = {
       </Button>
     ),
   ],
-  textWords: [(text) => lineInText(text) && lineInWords(text, lineWords())],
+  textWords: [(text) => parseEventLine(text) && lineInWords(text, lineWords())],
   messageTraits: [({ event }) => event && { hasOwnClosing: true }],
   messageBodies: [
     { takes: ({ event }) => event !== undefined, Body: Card },

@@ -49,7 +49,7 @@ export function timesInWords({ start, end = start }: Times, zone: string): strin
 }
 
 /** Returns the start as local time in the event's zone, or undefined if this device's zone has the same offset. */
-export function startThereInWords({ start }: Times, zone: string): string | undefined {
+export function startInEventZoneInWords({ start }: Times, zone: string): string | undefined {
   const startMs = timeMsOf(start, zone);
   if (isDay(start) || offsetMs(startMs, zone) === offsetMs(startMs, ownZone())) return undefined;
   return t('there', { zone: zoneInWords(zone), time: timeFormat(zone).format(startMs) });

@@ -1,6 +1,12 @@
 // The form fields for an event's start and end.
 
-import { areTimes, dayOf, isClock, isDay, movedTo } from '@rockpool/client-core/events';
+import {
+  areValidTimes,
+  dayOf,
+  isDay,
+  isValidLocalTime,
+  movedTo,
+} from '@rockpool/client-core/events';
 import { TextField } from '../../ui/field.tsx';
 import { t, zoneInWords } from './texts.ts';
 
@@ -29,7 +35,7 @@ export function TimesFields(props: {
   const { start, end, isAllDay } = typed;
   const type = isAllDay ? 'date' : 'datetime-local';
   const max = isAllDay ? '2999-12-31' : '2999-12-31T23:59';
-  const isInOrder = areTimes(timesIn(typed));
+  const isInOrder = areValidTimes(timesIn(typed));
   const zoneHint = isAllDay ? undefined : t('zone', { zone: zoneInWords(props.zone) });
   const setAllDay = (isOn: boolean) =>
     change({
@@ -39,7 +45,7 @@ export function TimesFields(props: {
     });
   // The end moves along with the start, so that moving an event needs a change to only one field.
   const setStart = (to: string) =>
-    change(isInOrder && isClock(to) ? movedTo(to, timesIn(typed)) : { start: to });
+    change(isInOrder && isValidLocalTime(to) ? movedTo(to, timesIn(typed)) : { start: to });
   return (
     <>
       <TextField
@@ -52,7 +58,7 @@ export function TimesFields(props: {
       <TextField
         label={t('end')}
         {...{ type, max }}
-        hint={isClock(start) && !isInOrder ? t('endsEarly') : undefined}
+        hint={isValidLocalTime(start) && !isInOrder ? t('endsEarly') : undefined}
         value={end}
         onChange={({ target }) => change({ end: target.value })}
       />

@@ -23,14 +23,14 @@ import { LinkList, termsInWords, useFileLinks } from './link-list.tsx';
 const t = texts('file-links', english);
 
 const HOUR_MS = 3_600_000;
-const TERMS = {
+const LINK_LIFETIMES = {
   once: { lifeMs: 7 * 24 * HOUR_MS, isOnce: true },
   hour: { lifeMs: HOUR_MS, isOnce: false },
   day: { lifeMs: 24 * HOUR_MS, isOnce: false },
   week: { lifeMs: 7 * 24 * HOUR_MS, isOnce: false },
   month: { lifeMs: 30 * 24 * HOUR_MS, isOnce: false },
 };
-type Terms = keyof typeof TERMS;
+type Terms = keyof typeof LINK_LIFETIMES;
 
 export function LinkDialog(props: {
   readonly poolId: Id;
@@ -49,7 +49,7 @@ export function LinkDialog(props: {
   const { busy, error, run } = useAction();
   const create = async () => {
     const made = await run(() =>
-      rockpool.createFileLink(poolId, entry.id, TERMS[terms]).finally(refresh),
+      rockpool.createFileLink(poolId, entry.id, LINK_LIFETIMES[terms]).finally(refresh),
     );
     if (made.ok) setShownId(made.value.id);
   };
@@ -65,7 +65,7 @@ export function LinkDialog(props: {
           <SelectField
             label={t('validFor')}
             value={terms}
-            options={(Object.keys(TERMS) as Terms[]).map((value) => ({
+            options={(Object.keys(LINK_LIFETIMES) as Terms[]).map((value) => ({
               value,
               text: t(`valid.${value}`),
             }))}

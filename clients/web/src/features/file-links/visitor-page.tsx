@@ -15,7 +15,7 @@ import { texts } from '../../platform/language/texts.ts';
 import { logged } from '../../platform/log.ts';
 import { Button } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
-import { ownError } from '../../ui/own-error.ts';
+import { pageError } from '../../ui/own-error.ts';
 import { ProgressBar } from '../../ui/progress-bar.tsx';
 import { TranslationNotice } from '../../ui/translation-notice.tsx';
 import { useLeaveGuard } from '../../ui/use-leave-guard.ts';
@@ -31,7 +31,7 @@ import './visitor-page.css';
 const t = texts('visitor', english);
 
 const STALL_CHECK_MS = 500;
-const INTERRUPTED = { ok: false, error: ownError(t, 'interrupted') } as const;
+const INTERRUPTED = { ok: false, error: pageError(t, 'interrupted') } as const;
 
 export function VisitorPage(props: {
   readonly platform: Parameters<typeof openFileLink>[0];
@@ -118,12 +118,12 @@ function Offer({ file }: { readonly file: LinkedFile }) {
 /** A file larger than this is buffered in the browser's storage instead of in memory. */
 const IN_MEMORY_BYTES_MAX = 200_000_000;
 /** The temporary file is deleted after this time, when the browser has finished copying it as a download. */
-const STORED_MS = 600_000;
+const TEMP_FILE_LIFE_MS = 600_000;
 /**
  * The name of the temporary file is stored under this key, so that a later visit can delete a file that a closed page
  * left behind.
  */
-const STORED_KEY = 'rockpool-linked-file';
+const TEMP_FILE_NAME_KEY = 'rockpool-linked-file';
 
 type Spool = Parameters<typeof saveZip>[0]['blobs'];
 
@@ -176,13 +176,13 @@ function storedSpool(): Spool {
   return {
     async write(name, offset, data) {
       if (offset === 0) {
-        await remove(localStorage.getItem(STORED_KEY));
-        localStorage.setItem(STORED_KEY, name);
+        await remove(localStorage.getItem(TEMP_FILE_NAME_KEY));
+        localStorage.setItem(TEMP_FILE_NAME_KEY, name);
       }
       await blobs.write(name, offset, data);
     },
     asFile(name) {
-      setTimeout(() => remove(name), STORED_MS);
+      setTimeout(() => remove(name), TEMP_FILE_LIFE_MS);
       return blobs.asFile(name);
     },
   };

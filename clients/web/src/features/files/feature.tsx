@@ -22,7 +22,7 @@ import { isPicture, isVoice } from '../../shell/pictures/preview-kind.ts';
 import type { Message } from '../../shell/rights.ts';
 import { useOlderFiles } from '../../shell/use-older-files.ts';
 import { dialogOnUse } from '../../ui/on-use.tsx';
-import { backupOfCopies } from '../backup/files.ts';
+import { filesBackupInWords } from '../backup/files.ts';
 import { QuotedPicture } from './albums/quoted-picture.tsx';
 import { canCopy, copyPicture } from './copy-picture.ts';
 import { FileBody } from './file-body.tsx';
@@ -159,7 +159,7 @@ function DeleteLastCopy(props: PopupProps) {
     <ConfirmAtMessage
       {...props}
       title={t('deleteHere.title')}
-      effect={`${t('deleteHere.effect')} ${backupOfCopies(copies)}`.trim()}
+      effect={`${t('deleteHere.effect')} ${filesBackupInWords(copies)}`.trim()}
       confirm={t('action.deleteHere')}
       action={remove}
     />

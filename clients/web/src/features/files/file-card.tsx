@@ -16,7 +16,7 @@ import {
   RotateCw,
 } from 'lucide-react';
 import { useEffect, useState, useSyncExternalStore } from 'react';
-import { permissionQuestion } from '../../platform/adapters/stored-originals.ts';
+import { readPermissionPrompt } from '../../platform/adapters/stored-originals.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
 import { useServices } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
@@ -134,7 +134,7 @@ function AllowOriginal(props: {
   const { entry, poolId, action } = props;
   const [question, setQuestion] = useState<{ readonly ask: (() => Promise<void>) | undefined }>();
   useEffect(() => {
-    void permissionQuestion(entry.size).then((ask) => setQuestion({ ask }));
+    void readPermissionPrompt(entry.size).then((ask) => setQuestion({ ask }));
   }, [entry.size]);
   const ask = question?.ask;
   if (ask === undefined) return null;

@@ -15,7 +15,7 @@ import { saveByAgent } from '../window/agent-work.ts';
 import { namesInZip } from './names-in-zip.ts';
 import { saveToDisk, slicesOf } from './save-to-disk.ts';
 import { type SaveOptions, saveZip } from './save-zip.ts';
-import { firstForSheet, savesBySheet, shareFiles } from './share-files.ts';
+import { firstShareBatch, savesByShareSheet, shareFiles } from './share-files.ts';
 import { t } from './texts.ts';
 
 type PoolOf = (entryId: Id) => Id;
@@ -42,7 +42,7 @@ export function SaveFiles(props: {
     saving.current = new AbortController();
     const options = { signal: saving.current.signal, onBytes: setBytes };
     const poolOf = typeof poolId === 'string' ? () => poolId : poolId;
-    const bySheet = props.isShared || savesBySheet();
+    const bySheet = props.isShared || savesByShareSheet();
     const saved = await saveAll(services, poolOf, files, { ...options, bySheet }).catch(
       failedUnexpectedly,
     );
@@ -75,7 +75,7 @@ export function ShareFiles(props: {
 }) {
   const { files, poolId, onClose } = props;
   const [{ done, isAsking }, setStep] = useState({ done: 0, isAsking: false });
-  const next = firstForSheet(files.slice(done));
+  const next = firstShareBatch(files.slice(done));
   const end = done + next.length;
   const goOn = () => (end < files.length ? setStep({ done: end, isAsking: true }) : onClose());
   if (!isAsking) return <SaveFiles files={next} poolId={poolId} isShared onClose={goOn} />;
@@ -99,7 +99,7 @@ async function saveAll(
 ): Promise<ActionResult<unknown>> {
   const [first] = files;
   if (first === undefined) throw new Error('there is no file to save');
-  if (services.askAgent) return saveEach(services.askAgent, poolOf, files, options);
+  if (services.askAgent) return saveEachByAgent(services.askAgent, poolOf, files, options);
   if (files.length === 1) return saveToDisk(services, poolOf(first.id), first, bySheet);
   if (bySheet && (await shareFiles(services, poolOf, files))) return { ok: true, value: undefined };
   const paths = namesInZip(files.map(({ name }) => name));
@@ -116,7 +116,7 @@ async function saveAll(
   return saveZip(services, { name, bytes: sizeOf(files), files: entries }, options);
 }
 
-async function saveEach(
+async function saveEachByAgent(
   askAgent: AskAgent,
   poolOf: PoolOf,
   files: readonly FileEntry[],

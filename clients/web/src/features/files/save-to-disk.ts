@@ -6,9 +6,9 @@ import { WINDOW_FILES_PATH } from '@rockpool/client-core/window';
 import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
 import { log, logged } from '../../platform/log.ts';
 import type { AppServices } from '../../platform/services.ts';
-import { ownError } from '../../ui/own-error.ts';
+import { pageError } from '../../ui/own-error.ts';
 import { saveByAgent } from '../window/agent-work.ts';
-import { namedFile, savesBySheet, shareFiles, toSheet } from './share-files.ts';
+import { namedFile, openShareSheet, savesByShareSheet, shareFiles } from './share-files.ts';
 import { t } from './texts.ts';
 
 const SLICE_BYTES = 4 * 1024 * 1024;
@@ -16,7 +16,7 @@ const SLICE_BYTES = 4 * 1024 * 1024;
  * The download's object URL is revoked after this time. The download has started by then, and the browser keeps its own
  * reference to the file.
  */
-const LINK_LIFE_MS = 60_000;
+const OBJECT_URL_LIFE_MS = 60_000;
 
 type Content = Pick<FileSource, 'size' | 'read'>;
 
@@ -28,7 +28,7 @@ export async function saveToDisk(
   services: AppServices,
   poolId: Id,
   entry: FileEntry,
-  bySheet = savesBySheet(),
+  bySheet = savesByShareSheet(),
 ): Promise<ActionResult<unknown>> {
   const { rockpool, blobs, askAgent } = services;
   if (bySheet && (await shareFiles(services, () => poolId, [entry])))
@@ -39,7 +39,11 @@ export async function saveToDisk(
   const opened = await rockpool.openFile(poolId, entry.id);
   if (!opened.ok) return opened;
   const options = { ...entry.transfer, bySheet: false };
-  const saved = await saveContent(opened.value, () => fileOf(opened.value, blobs), options);
+  const saved = await saveContent(
+    opened.value,
+    () => downloadSourceOf(opened.value, blobs),
+    options,
+  );
   if (!saved.ok) return saved;
   if (saved.value !== undefined) void rockpool.trackSaved(poolId, entry.id, saved.value);
   return { ok: true, value: undefined };
@@ -105,11 +109,11 @@ export async function writeTarget(
 export async function shareOrDownload(
   file: Blob | URL,
   name: string,
-  bySheet = savesBySheet(),
+  bySheet = savesByShareSheet(),
 ): Promise<boolean> {
   const isForSheet = bySheet && file instanceof Blob;
   const end = isForSheet
-    ? await toSheet([namedFile(file, { name, mediaType: file.type })])
+    ? await openShareSheet([namedFile(file, { name, mediaType: file.type })])
     : 'failed';
   if (end === 'failed') download(file, name);
   return end !== 'closed';
@@ -125,7 +129,7 @@ export function download(
   if (file instanceof URL) link.href = file.href;
   else {
     link.href = URL.createObjectURL(file.slice(0, file.size, type));
-    setTimeout(() => URL.revokeObjectURL(link.href), LINK_LIFE_MS);
+    setTimeout(() => URL.revokeObjectURL(link.href), OBJECT_URL_LIFE_MS);
   }
   link.download = name;
   link.click();
@@ -135,7 +139,7 @@ export function download(
  * Returns what the browser should download. An empty file has no stored blob. The desktop app's window gets a URL of
  * its agent, because the browser would have to copy the file to make a blob of it.
  */
-async function fileOf({ size, blobName }: FileSource, blobs: AppServices['blobs']) {
+async function downloadSourceOf({ size, blobName }: FileSource, blobs: AppServices['blobs']) {
   if (size === 0) return new Blob();
   if (blobName === undefined) return undefined;
   return isAgentWindow
@@ -167,10 +171,10 @@ export function saveFailed(cause: unknown): ActionResult<never> {
 
 const diskFull: ActionResult<never> = {
   ok: false,
-  error: ownError(t, 'diskFull', 'STORE_FULL'),
+  error: pageError(t, 'diskFull', 'STORE_FULL'),
 };
 
 const unreadable: ActionResult<never> = {
   ok: false,
-  error: ownError(t, 'notSaved'),
+  error: pageError(t, 'notSaved'),
 };

@@ -14,7 +14,7 @@ const SHEET_BYTES_MAX = 50 * 1024 * 1024;
 const IN_MEMORY_BYTES_MAX = 200_000_000;
 
 /** Returns the first batch of files that the share sheet accepts at once. The batch has at least one file. */
-export function firstForSheet(entries: readonly FileEntry[]): readonly FileEntry[] {
+export function firstShareBatch(entries: readonly FileEntry[]): readonly FileEntry[] {
   const isChromium = 'userAgentData' in navigator;
   let bytes = 0;
   return entries.slice(0, isChromium ? SHEET_FILES_MAX : undefined).filter(({ size }, at) => {
@@ -31,12 +31,12 @@ export function canShareFiles(entries: readonly FileEntry[]): boolean {
 }
 
 /** On iPhones and iPads, only the share sheet can save into Photos, and an installed web app gets stuck on a download. */
-export function savesBySheet(): boolean {
+export function savesByShareSheet(): boolean {
   return isIos();
 }
 
 /** Opens the share sheet, unless the files are too large or are refused. All sharing of files must go through here. */
-export async function toSheet(files: File[]): ReturnType<typeof share> {
+export async function openShareSheet(files: File[]): ReturnType<typeof share> {
   const bytes = files.reduce((sum, { size }) => sum + size, 0);
   return bytes <= IN_MEMORY_BYTES_MAX && canShare({ files }) ? share({ files }) : 'failed';
 }
@@ -59,7 +59,7 @@ export async function shareFiles(
     if (!content) return false;
     files.push(namedFile(content, entry));
   }
-  return (await toSheet(files)) !== 'failed';
+  return (await openShareSheet(files)) !== 'failed';
 }
 
 /** Wraps the content in a File with its name and media type, because the share sheet chooses apps by the type. */

@@ -16,7 +16,7 @@ import { newerVersion, useInstallers } from './installers.ts';
 
 export const getApp: Feature = {
   dialogs: { 'get-app': isAgentWindow ? VersionDialog : GetAppDialog },
-  pageBars: isAgentWindow ? [RefusedBar, NewerBar] : [],
+  pageBars: isAgentWindow ? [VersionMismatchBar, NewerVersionBar] : [],
   settings: [
     {
       dialog: 'get-app',
@@ -28,7 +28,7 @@ export const getApp: Feature = {
   ],
 };
 
-function RefusedBar() {
+function VersionMismatchBar() {
   return (
     <VersionBanner>
       <Button variant="quiet" onClick={() => openDialog('get-app')}>
@@ -38,7 +38,7 @@ function RefusedBar() {
   );
 }
 
-function NewerBar() {
+function NewerVersionBar() {
   const version = newerVersion(useInstallers());
   const [dismissed, setDismissed] = useState<string>();
   if (version === undefined || version === dismissed) return null;

@@ -49,14 +49,14 @@ export function HandOverDialog(props: { readonly ownPoolId: Id; readonly onClose
   }
 
   const sendFile = (file: File) =>
-    run(() => withLink(rockpool, props.ownPoolId, file, () => running.current.isClosed, hand));
+    run(() => handOverFile(rockpool, props.ownPoolId, file, () => running.current.isClosed, hand));
   return (
     <Dialog title={t('title')} onClose={props.onClose}>
       {stage === undefined ? (
         <Step>
           <p className="soft">{t('lead')}</p>
           {error !== undefined && <Failure error={error} />}
-          <Choice
+          <TextOrFileForm
             {...{ text, setText, busy, sendFile }}
             sendText={() => run(() => hand({ kind: 'text', value: text }))}
           />
@@ -78,7 +78,7 @@ export function HandOverDialog(props: { readonly ownPoolId: Id; readonly onClose
 }
 
 /** The file is first sent to "My devices", and is then handed over as a file link for a single download. */
-async function withLink(
+async function handOverFile(
   rockpool: Rockpool,
   poolId: Id,
   file: File,
@@ -98,7 +98,7 @@ async function withLink(
   return handed;
 }
 
-function Choice(props: {
+function TextOrFileForm(props: {
   readonly text: string;
   readonly busy: boolean;
   setText(text: string): void;

@@ -30,7 +30,11 @@ export const install: Feature = {
     install: notBorrowed<DialogProps>(isAgentWindow ? WindowDialog : InstallDialog),
     [SHARE_DIALOG]: ShareDialog,
   },
-  pageBars: isAgentWindow ? [] : isBorrowedComputer ? [RefusedBar] : [RefusedBar, UpdateBar],
+  pageBars: isAgentWindow
+    ? []
+    : isBorrowedComputer
+      ? [VersionMismatchBar]
+      : [VersionMismatchBar, UpdateBar],
   settings: [
     {
       dialog: 'install',
@@ -42,7 +46,7 @@ export const install: Feature = {
   ],
 };
 
-function RefusedBar() {
+function VersionMismatchBar() {
   const canReload = useSelfUpdate();
   return (
     <VersionBanner>

@@ -15,7 +15,7 @@ const SETTINGS = {
   history: { mailbox: true, backup: true },
 } as const;
 
-export function keptOf({ mailbox, backup }: Pool): ServerRetention {
+export function retentionOf({ mailbox, backup }: Pool): ServerRetention {
   if (backup?.isOn) return mailbox?.isOn ? 'history' : 'paused';
   return mailbox?.isOn ? 'delivery' : 'nothing';
 }
@@ -24,7 +24,7 @@ export function keptOf({ mailbox, backup }: Pool): ServerRetention {
  * Returns the choices that these servers support, plus the current choice. For "My devices" no choice changes the
  * backup, because the setting that makes the account restorable on a new phone controls it.
  */
-export function keptChoices(
+export function retentionChoices(
   offer: Me['mailbox'],
   now: ServerRetention = 'nothing',
   isOwn = false,
@@ -56,7 +56,7 @@ export async function setKept(
   pool: Pool,
   next: ServerRetention,
 ): Promise<ActionResult> {
-  const [before, after] = [SETTINGS[keptOf(pool)], SETTINGS[next]];
+  const [before, after] = [SETTINGS[retentionOf(pool)], SETTINGS[next]];
   if (before.backup !== after.backup) {
     const set = await rockpool.setBackup(pool.id, after.backup);
     // Turning the backup on turns the mailbox on too.

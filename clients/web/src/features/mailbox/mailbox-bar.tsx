@@ -25,7 +25,11 @@ export function useMailboxBanner(pool: PoolView): PoolBanner | undefined {
   const named = error === 'down' && server.status !== 'online' ? undefined : error;
   const [isDeclined, setDeclined] = useState(declined(pool.id).isSet);
   const isOffered =
-    !isOn && !isDeclined && me?.mailbox !== undefined && !me.mailbox.isDown && isWaiting(pool);
+    !isOn &&
+    !isDeclined &&
+    me?.mailbox !== undefined &&
+    !me.mailbox.isDown &&
+    waitsForOfflineMember(pool);
   // A newcomer gets recent messages with the invite, even before the mailbox's key. Those may be all that the mailbox
   // holds, so the text about waiting for the key is worded differently if this device has any messages.
   const hasMessages = pool.entries.some((it) => !it.mine && ['text', 'file'].includes(it.kind));
@@ -51,7 +55,7 @@ export function useMailboxBanner(pool: PoolView): PoolBanner | undefined {
 }
 
 /** Returns whether the person's newest message waits for somebody who is offline. */
-function isWaiting(pool: PoolView): boolean {
+function waitsForOfflineMember(pool: PoolView): boolean {
   // Until a private chat is fully open, its messages travel through another pool, so the chat's own mailbox would not
   // help.
   if (!hasAllFeatures(pool)) return false;

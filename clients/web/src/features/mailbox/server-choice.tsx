@@ -12,7 +12,13 @@ import { SelectField } from '../../ui/select-field.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { bytesInWords } from '../../ui/words.ts';
 import { BackupState } from '../backup/backup-state.tsx';
-import { emptiedBy, keptChoices, keptOf, type ServerRetention, setKept } from './kept-on-server.ts';
+import {
+  emptiedBy,
+  retentionChoices,
+  retentionOf,
+  type ServerRetention,
+  setKept,
+} from './kept-on-server.ts';
 import { declined, whomToAsk } from './offer.ts';
 
 const t = texts('mailbox-settings', english);
@@ -20,7 +26,7 @@ const t = texts('mailbox-settings', english);
 /** Owners get a choice, and other members get a description. Nothing is rendered if there is nothing to choose. */
 export function ServerSection({ pool }: PoolProps) {
   const { me, ownPool } = useView();
-  const now = keptOf(pool);
+  const now = retentionOf(pool);
   const isOwn = pool.id === ownPool?.id;
   if (now === 'nothing' && me?.mailbox === undefined) return null;
   const size = me?.mailbox && bytesInWords(me.mailbox.fileBytesMax);
@@ -31,7 +37,11 @@ export function ServerSection({ pool }: PoolProps) {
       <h3>{t('kept')}</h3>
       <div className="details-always-on server-keeps">
         {pool.role === 'owner' ? (
-          <Choosing key={pool.id} pool={pool} choices={keptChoices(me?.mailbox, now, isOwn)} />
+          <RetentionEditor
+            key={pool.id}
+            pool={pool}
+            choices={retentionChoices(me?.mailbox, now, isOwn)}
+          />
         ) : (
           <p className="small">
             <strong>{t(`kept.${now}`)}</strong>
@@ -63,12 +73,15 @@ export function ServerField(props: {
 }
 
 /** A choice that deletes data must be confirmed, because a select also chooses each option that the arrow keys pass. */
-function Choosing({ pool, choices }: PoolProps & { readonly choices: readonly ServerRetention[] }) {
+function RetentionEditor({
+  pool,
+  choices,
+}: PoolProps & { readonly choices: readonly ServerRetention[] }) {
   const { rockpool } = useServices();
   const { busy, error, run } = useAction();
   const [less, setLess] = useState<ServerRetention>();
   const frame = useRef<HTMLDivElement>(null);
-  const now = keptOf(pool);
+  const now = retentionOf(pool);
   const emptied = emptiedBy(now, less ?? now);
   const endQuestion = () => {
     setLess(undefined);

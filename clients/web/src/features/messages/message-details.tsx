@@ -11,7 +11,7 @@ import { rowFacts, slowestPart } from '../../shell/conversation/row-facts.ts';
 import { useMessageContext } from '../../shell/message/message-context.ts';
 import { deviceOf, namesInWords, notSeenBy } from '../../shell/message/people-in-words.ts';
 import type { Message } from '../../shell/rights.ts';
-import { drawAll, useSlots } from '../../shell/slots.ts';
+import { renderSlot, useSlots } from '../../shell/slots.ts';
 import { DEVICE_KINDS } from '../../ui/device-words.ts';
 import { Dialog } from '../../ui/dialog.tsx';
 import { useObservable } from '../../ui/observable.ts';
@@ -57,7 +57,7 @@ export function MessageDetails(props: { readonly entry: Message; readonly onClos
         {notSeen.length > 0 && <Fact name={t('details.notSeenBy')}>{names(notSeen)}</Fact>}
       </dl>
       {notSeen.length > 0 && <p className="soft small">{t('details.seenHint')}</p>}
-      {drawAll(messageDetails, { entry })}
+      {renderSlot(messageDetails, { entry })}
       {versions.length > 0 && (
         <section className="message-versions">
           <h3>{t('details.versions')}</h3>

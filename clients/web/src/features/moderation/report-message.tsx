@@ -9,7 +9,7 @@ import type { ActionDeps, MessageAction, PopupProps } from '../../shell/feature.
 import { ConfirmAtMessage } from '../../shell/message/action-menu.tsx';
 import { useMessageContext } from '../../shell/message/message-context.ts';
 import { type Message, maySend, whisperPartners } from '../../shell/rights.ts';
-import { ownError } from '../../ui/own-error.ts';
+import { pageError } from '../../ui/own-error.ts';
 
 const t = texts('reports', english);
 
@@ -54,7 +54,7 @@ function Report({ tell, ...props }: PopupProps & Pick<ActionDeps, 'tell'>) {
         );
         // The report succeeds if it reaches any one owner, because an owner without a device cannot be reached.
         const result = sent.find(({ ok }) => ok) ?? sent[0];
-        if (!result?.ok) return result ?? { ok: false, error: ownError(t, 'message.noOwner') };
+        if (!result?.ok) return result ?? { ok: false, error: pageError(t, 'message.noOwner') };
         props.onClose();
         tell('good', t('message.sent'));
         return result;

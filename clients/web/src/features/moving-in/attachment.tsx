@@ -11,10 +11,10 @@ import { shownType } from '../../shell/pictures/preview-kind.ts';
 import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { Failure } from '../../ui/failure.tsx';
-import { ownError } from '../../ui/own-error.ts';
+import { pageError } from '../../ui/own-error.ts';
 import { useShownImage } from '../../ui/shown-images.ts';
 import { useAction } from '../../ui/use-action.ts';
-import { openReceived, type ReceivedMember } from '../files/folders/received-folder.ts';
+import { listReceivedFolder, type ReceivedMember } from '../files/folders/received-folder.ts';
 import { saveFileOfFolder } from '../files/folders/save-folder.ts';
 import { canStream } from '../files/preview/media-url.ts';
 import { Content } from '../files/preview/viewer-dialog.tsx';
@@ -34,15 +34,15 @@ export function useFolders(poolId: Id, history: FileEntry, ids: readonly Id[]): 
   const { rockpool } = useServices();
   const files = useView().pools.find(({ id }) => id === poolId)?.files ?? [];
   const [member] = useState((): Folders['member'] => {
-    const listings = new Map<Id, ReturnType<typeof openReceived>>();
+    const listings = new Map<Id, ReturnType<typeof listReceivedFolder>>();
     return async (folder, name) => {
-      const listing = listings.get(folder) ?? openReceived(rockpool, poolId, folder);
+      const listing = listings.get(folder) ?? listReceivedFolder(rockpool, poolId, folder);
       listings.set(folder, listing);
       const listed = await listing;
       if (!listed.ok) listings.delete(folder);
       if (!listed.ok) return listed;
       const value = listed.value.find(({ shownPath }) => shownPath === name);
-      return value ? { ok: true, value } : { ok: false, error: ownError(t, 'unreadable') };
+      return value ? { ok: true, value } : { ok: false, error: pageError(t, 'unreadable') };
     };
   });
   // [FILE-24] Only folders sent by the member who imported the chat count. Otherwise an imported chat could show

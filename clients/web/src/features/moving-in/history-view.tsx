@@ -22,7 +22,7 @@ import { MessageText } from '../../shell/message/message-text.tsx';
 import { Button } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { TextField } from '../../ui/field.tsx';
-import { ownError } from '../../ui/own-error.ts';
+import { pageError } from '../../ui/own-error.ts';
 import { dateInWords, timeInWords } from '../../ui/words.ts';
 import { Attachment, type Folders, useFolders } from './attachment.tsx';
 import { asMarkdown, clockTimeMs } from './imported-words.ts';
@@ -32,7 +32,7 @@ import './history-view.css';
 
 const PAGE_MESSAGES = 100;
 /** The list of members for rendering texts is empty, because an imported chat's people are not the pool's members. */
-const NOBODY = [] as const;
+const NO_MEMBERS = [] as const;
 
 interface Props {
   readonly poolId: Id;
@@ -52,7 +52,7 @@ async function open(
   if (read?.history !== undefined) return { ok: true, value: read.history };
   return {
     ok: false,
-    error: read === undefined ? ownError(t, 'notHere') : ownError(t, 'unreadable'),
+    error: read === undefined ? pageError(t, 'notHere') : pageError(t, 'unreadable'),
   };
 }
 
@@ -225,7 +225,7 @@ function Row(props: {
       {lacksFile !== undefined && <p className="soft small">{t('lacks', { name: lacksFile })}</p>}
       {text !== '' && (
         <div className="entry-text" dir="auto">
-          <MessageText text={asMarkdown(text)} members={NOBODY} mentions={undefined} />
+          <MessageText text={asMarkdown(text)} members={NO_MEMBERS} mentions={undefined} />
         </div>
       )}
       {author !== undefined && (

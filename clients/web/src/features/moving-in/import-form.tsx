@@ -19,7 +19,7 @@ import { Button } from '../../ui/button.tsx';
 import { Caution } from '../../ui/caution.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { TextField } from '../../ui/field.tsx';
-import { ownError } from '../../ui/own-error.ts';
+import { pageError } from '../../ui/own-error.ts';
 import { ProgressBar } from '../../ui/progress-bar.tsx';
 import { SelectField } from '../../ui/select-field.tsx';
 import { useAction } from '../../ui/use-action.ts';
@@ -35,15 +35,15 @@ import { t } from './texts.ts';
 const PEOPLE_LISTED_MAX = 1024;
 
 const REFUSALS = {
-  foreign: ownError(t, 'foreign'),
-  encoding: ownError(t, 'encoding'),
-  damaged: ownError(t, 'damaged'),
-  tooLarge: ownError(t, 'tooLarge'),
-  timeLimit: ownError(t, 'timeLimit'),
-  notOwner: ownError(t, 'notOwner'),
+  foreign: pageError(t, 'foreign'),
+  encoding: pageError(t, 'encoding'),
+  damaged: pageError(t, 'damaged'),
+  tooLarge: pageError(t, 'tooLarge'),
+  timeLimit: pageError(t, 'timeLimit'),
+  notOwner: pageError(t, 'notOwner'),
 };
 
-const CANCELLED = ownError(t, 'cancelled');
+const CANCELLED = pageError(t, 'cancelled');
 
 interface Props {
   readonly pool: PoolView;

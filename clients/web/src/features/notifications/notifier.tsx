@@ -3,10 +3,10 @@
 import { type ClientView, type Id, isUnread } from '@rockpool/client-core';
 import {
   callUpdate,
+  fixedSentenceOf,
   hasExpired,
   isQuietNow,
   levelOf,
-  sayingOf,
   summaryOf,
   UpdateWatcher,
   unreadCount,
@@ -45,7 +45,7 @@ import { beginningOf } from '../../shell/message/quote.tsx';
 import { shownName } from '../../ui/distinct-name.ts';
 import { fileName } from '../../ui/file-name.ts';
 import { poolName } from '../../ui/pool-name.ts';
-import { useLasting } from '../../ui/use-lasting.ts';
+import { useSteadyUnreadCount } from '../../ui/use-lasting.ts';
 import { usePageInUse } from '../../ui/use-screen.ts';
 import { lineWords } from '../events/menu-texts.ts';
 import { subscribe, unsubscribe } from './push-subscription.ts';
@@ -77,7 +77,7 @@ function OwnNotifier() {
   const hasNoLock = lock === undefined;
   const showsText = isOn && !hidesText && hasNoLock;
   const isInUse = usePageInUse();
-  const unread = useLasting(unreadCount(view, albumKey), isInUse);
+  const unread = useSteadyUnreadCount(unreadCount(view, albumKey), isInUse);
   const { poolId, pane } = usePlace();
   const shown = [view.ownPool, ...view.pools].find((pool) => poolId && pool?.id === poolId);
   // A locked browser leaves the pool's name out of the title, because the browser's history stores titles unencrypted.
@@ -88,14 +88,14 @@ function OwnNotifier() {
     hasNoLock && view.ownPool ? [view.ownPool.id, poolName(view.ownPool)] : [];
   useTitle(unread, view.pools.some((pool) => pool.incomingCall) ? t('call.ringing') : name);
   usePush(isOn);
-  useOpenedPlace(isOn && isInUse && !isAgentWindow);
+  useClickedNotification(isOn && isInUse && !isAgentWindow);
   usePushedRecords(view);
   useCloseNotifications(isOn, view, isInUse && pane === undefined ? shown?.id : undefined);
   useEffect(() => {
     const ownPool = ownId === undefined ? undefined : { id: ownId, name: ownName };
     if (runsEngine && isOn)
       saveState(
-        { ...preferences(showsText), unread, expiryMs, chats: JSON.parse(chats), ownPool },
+        { ...workerPreferences(showsText), unread, expiryMs, chats: JSON.parse(chats), ownPool },
         hasNoLock,
       ).catch(logged('The state for notifications was not stored.'));
     if (runsEngine) setBadge(unread);
@@ -119,7 +119,7 @@ function chatsByDevice(pools: ClientView['pools']): string {
 }
 
 /** The service worker has no translations of its own, so it gets these templates to fill in while no page is open. */
-function preferences(showsText: boolean): Preferences {
+function workerPreferences(showsText: boolean): Preferences {
   const slots = { author: '{author}', text: '{text}' };
   const words = { text: t('message', slots), file: t('file', slots), hidden: t('hiddenMessage') };
   const calls = {
@@ -162,7 +162,7 @@ function preferences(showsText: boolean): Preferences {
   };
 }
 
-function useOpenedPlace(isLookedAt: boolean): void {
+function useClickedNotification(isLookedAt: boolean): void {
   useEffect(() => {
     if (!isLookedAt) return;
     const take = () => takeOpenedPath().catch(logged('The chosen notification was not read.'));
@@ -208,7 +208,7 @@ function useCloseNotifications(isOn: boolean, view: ClientView, seenId: Id | und
       // A push may come long before its message, so a notification is closed only once the message has arrived and been
       // read.
       return !isDownload && pool.entries.some(({ id }) => id === entryId && !isUnread(pool, id));
-    }, shownBy),
+    }, pageNotifier),
   );
   const all = useMemo(() => (ownPool ? [ownPool, ...pools] : pools), [ownPool, pools]);
   const read = all.map(({ unread, entries }) => (unread === 0 ? entries.at(-1)?.id : unread));
@@ -246,7 +246,7 @@ function useUpdateNotifications(isOn: boolean, showsText: boolean) {
     const seen = seenPools();
     const worker = isQuietNow(view, Date.now())
       ? undefined
-      : (shownBy ?? (await notifyingWorker()));
+      : (pageNotifier ?? (await notifyingWorker()));
     if (worker === undefined) return;
     for (const { pool, entry } of messages.filter(({ pool }) => !seen.includes(pool.id))) {
       const { entryId, text, subject } = summaryOf(entry, pool.entries);
@@ -258,13 +258,13 @@ function useUpdateNotifications(isOn: boolean, showsText: boolean) {
         author,
         text: isFile ? beginningOf(entry) : text,
         subject,
-        says: sayingOf(entry),
+        says: fixedSentenceOf(entry),
         call: callUpdate(pool, entry),
       } as const;
       // A page that is in use rings by itself, so an incoming call needs no notification.
       if (message.call === 'ringing' && isVisible && document.hasFocus()) continue;
       const about = { poolId: pool.id, entryId, timeMs: entry.timeMs };
-      await showMessage(worker, about, message, preferences(showsText));
+      await showMessage(worker, about, message, workerPreferences(showsText));
     }
     if (!download || isVisible || seen.length > 0 || levelOf(download.pool) === 'none') return;
     const { pool, entry } = download;
@@ -382,4 +382,4 @@ addEventListener('pagehide', () => {
 });
 
 /** If this is undefined, the service worker shows the notifications. */
-const shownBy = isAgentWindow ? windowNotifications : undefined;
+const pageNotifier = isAgentWindow ? windowNotifications : undefined;

@@ -2,7 +2,7 @@
 
 import type { ClientView, Id, Rockpool } from '@rockpool/client-core';
 import { PERSONAL_INVITE_LIFE_MAX_MS } from '@rockpool/protocol/limits';
-import type { changeState, KeptPush } from '../../platform/service-worker/notifications.ts';
+import type { changeState, StoredPush } from '../../platform/service-worker/notifications.ts';
 
 type Engine = Pick<Rockpool, 'view' | 'receivePushed'>;
 
@@ -16,7 +16,7 @@ export async function applyPushedRecords(
 ): Promise<void> {
   const kept = (await change((state) => state))?.pushed ?? [];
   for (const [poolId, pushes] of Map.groupBy(kept, ({ pool }) => pool)) {
-    if (!(await isSettled(rockpool, poolId, pushes))) continue;
+    if (!(await tryApplyPushes(rockpool, poolId, pushes))) continue;
     const ids = new Set(pushes.map(({ id }) => id));
     await change((state) =>
       state?.pushed ? { ...state, pushed: state.pushed.filter(({ id }) => !ids.has(id)) } : state,
@@ -34,7 +34,7 @@ export function mayJoinYet({ me }: ClientView, poolId: Id, timeMs = 0): boolean 
   return !isOut && Date.now() < timeMs + PERSONAL_INVITE_LIFE_MAX_MS;
 }
 
-async function isSettled(rockpool: Engine, poolId: string, pushes: readonly KeptPush[]) {
+async function tryApplyPushes(rockpool: Engine, poolId: string, pushes: readonly StoredPush[]) {
   const view = rockpool.view();
   const isListed =
     view.ownPool?.id === poolId ||

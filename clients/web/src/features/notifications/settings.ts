@@ -5,8 +5,8 @@ import { useEffect, useState, useSyncExternalStore } from 'react';
 import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
 import {
   isBorrowedComputer,
-  keepIfPossible,
   pageStorage,
+  storeIfPossible,
 } from '../../platform/adapters/borrowed-computer.ts';
 import { isAppleTab } from '../../platform/adapters/install-offer.ts';
 import { logged } from '../../platform/log.ts';
@@ -51,9 +51,9 @@ function subscribe(onChange: () => void): () => void {
 }
 
 export function setSetting(name: keyof typeof KEYS, value: string): void {
-  keepIfPossible(KEYS[name], value);
+  storeIfPossible(KEYS[name], value);
   for (const listener of listeners) listener();
-  if ((name === 'choice' || name === 'text') && keepsCopy())
+  if ((name === 'choice' || name === 'text') && copiesToIndexedDb())
     changeRow<Choices>(CHOICES_ROW, (before) => ({ ...before, [KEYS[name]]: value })).catch(
       logged('A choice for notifications was not stored.'),
     );
@@ -64,19 +64,19 @@ export function setSetting(name: keyof typeof KEYS, value: string): void {
 const CHOICES_ROW = 'choices';
 type Choices = Readonly<Record<string, string>>;
 
-function keepsCopy(): boolean {
+function copiesToIndexedDb(): boolean {
   return !isAgentWindow && !isBorrowedComputer && permissionHere() === 'granted';
 }
 
 /** Returns false until the person's latest choices have been restored from IndexedDB. */
 export function useRestoredChoices(): boolean {
-  const [isRestored, setRestored] = useState(() => !keepsCopy());
+  const [isRestored, setRestored] = useState(() => !copiesToIndexedDb());
   useEffect(() => {
     if (isRestored) return;
     void changeRow<Choices>(CHOICES_ROW, (stored) => stored)
       .catch(logged('The choices for notifications were not read.'))
       .then((choices = {}) => {
-        for (const [key, value] of Object.entries(choices)) keepIfPossible(key, value);
+        for (const [key, value] of Object.entries(choices)) storeIfPossible(key, value);
         for (const listener of listeners) listener();
         setRestored(true);
       });

@@ -80,7 +80,7 @@ function presenceInWords({ isThis, online, lastSeenMs }: OwnDeviceView): string 
   return lastSeenMs === undefined ? t('offline') : lastSeenInWords(lastSeenMs, Date.now());
 }
 
-const TRANSFERS_SHOWN = 20;
+const TRANSFERS_PER_PAGE = 20;
 /** The history is polled at this interval, because it is not part of the view and nothing reports its changes. */
 const REFRESH_MS = 2_000;
 
@@ -89,7 +89,7 @@ function TransferHistory() {
   const { rockpool } = useServices();
   const { me, pools, ownPool } = useView();
   const [transfers, setTransfers] = useState(() => rockpool.transfers());
-  const [shown, setShown] = useState(TRANSFERS_SHOWN);
+  const [shown, setShown] = useState(TRANSFERS_PER_PAGE);
   useEffect(() => {
     const timer = setInterval(() => setTransfers(rockpool.transfers()), REFRESH_MS);
     return () => clearInterval(timer);
@@ -115,7 +115,7 @@ function TransferHistory() {
       <ul aria-label={t('history')} className="details-members">
         {transfers.slice(0, shown).map((transfer) => {
           const { direction, name, size, timeMs, deviceId, poolId, entryId, savedAs } = transfer;
-          const course = courseInWords(transfer);
+          const course = peersAndSpeedInWords(transfer);
           const Icon = direction === 'sent' ? ArrowUpFromLine : ArrowDownToLine;
           return (
             <li key={[deviceId, poolId, entryId, timeMs, name].join()} className="details-member">
@@ -148,7 +148,7 @@ function TransferHistory() {
         })}
       </ul>
       {shown < transfers.length && (
-        <Button variant="quiet" onClick={() => setShown(shown + TRANSFERS_SHOWN)}>
+        <Button variant="quiet" onClick={() => setShown(shown + TRANSFERS_PER_PAGE)}>
           {t('olderTransfers')}
         </Button>
       )}
@@ -157,7 +157,7 @@ function TransferHistory() {
 }
 
 /** Says with whom and how fast a file was exchanged, as far as that is known. */
-function courseInWords({ direction, people = [], bytesPerSecond }: Transfer): string {
+function peersAndSpeedInWords({ direction, people = [], bytesPerSecond }: Transfer): string {
   const who =
     people.length > 0 && t(direction === 'sent' ? 'to' : 'from', { names: listInWords(people) });
   const speed = bytesPerSecond && t('perSecond', { size: bytesInWords(bytesPerSecond) });

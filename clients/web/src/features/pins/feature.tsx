@@ -17,7 +17,7 @@ import { openDialog, openEntry } from '../../platform/place/use-place.ts';
 import { inPool } from '../../shell/dialogs.tsx';
 import type { Feature, MessageAction, MessageProps, PoolProps } from '../../shell/feature.ts';
 import { atEnd } from '../../shell/feature.ts';
-import { withoutMarks } from '../../shell/message/markdown.ts';
+import { withoutMarkup } from '../../shell/message/markdown.ts';
 import { useMessageContext } from '../../shell/message/message-context.ts';
 import { namesInWords, notSeenBy } from '../../shell/message/people-in-words.ts';
 import { t as ofMessages } from '../../shell/message/texts.ts';
@@ -167,7 +167,7 @@ function MarkedBar({ pool }: { readonly pool: PoolView }) {
   const mark = isImportant(newest) ? 'important' : newest.isPinned ? 'pinned' : 'unconfirmed';
   const text =
     messageTraits(newest).words ??
-    (newest.kind === 'text' ? withoutMarks(newest.text) : fileName(newest));
+    (newest.kind === 'text' ? withoutMarkup(newest.text) : fileName(newest));
   const openList = () => openDialog('marked');
   return (
     <section className="marked-bar small" aria-label={t('title')} data-mark={mark}>

@@ -15,12 +15,12 @@ import './marked.css';
 
 const t = texts('pins', english);
 
-const MARKED_SHOWN = 50;
+const MESSAGES_PER_PAGE = 50;
 
 export function MarkedDialog(props: { readonly pool: PoolView; readonly onClose: () => void }) {
   const { pool } = props;
   const { shown, unconfirmed, waitingForMe } = marksOf(pool);
-  const [count, setCount] = useState(MARKED_SHOWN);
+  const [count, setCount] = useState(MESSAGES_PER_PAGE);
   const all = [...new Set([...unconfirmed, ...shown])];
   return (
     <Dialog title={t('title')} onClose={props.onClose}>
@@ -34,7 +34,7 @@ export function MarkedDialog(props: { readonly pool: PoolView; readonly onClose:
         </ul>
       )}
       {all.length > count && (
-        <Button onClick={() => setCount(count + MARKED_SHOWN)}>{t('more')}</Button>
+        <Button onClick={() => setCount(count + MESSAGES_PER_PAGE)}>{t('more')}</Button>
       )}
     </Dialog>
   );

@@ -8,7 +8,7 @@ import type { Feature } from '../../shell/feature.ts';
 import { maySend, mayWrite } from '../../shell/rights.ts';
 import { dialogOnUse, onUse } from '../../ui/on-use.tsx';
 import { inMenu } from './menu-texts.ts';
-import { spotOf } from './place-text.ts';
+import { locationOf } from './place-text.ts';
 
 const screens = () => import('./place-screens.tsx');
 const Card = onUse(
@@ -30,6 +30,6 @@ export const places: Feature = {
         ? { text: inMenu('send'), Icon: MapPin, choose: () => openDialog('place') }
         : undefined,
   ],
-  messageTraits: [(entry) => spotOf(entry) && { words: `📍 ${inMenu('place')}` }],
-  messageBodies: [{ takes: (entry) => spotOf(entry) !== undefined, Body: Card }],
+  messageTraits: [(entry) => locationOf(entry) && { words: `📍 ${inMenu('place')}` }],
+  messageBodies: [{ takes: (entry) => locationOf(entry) !== undefined, Body: Card }],
 };

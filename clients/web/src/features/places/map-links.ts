@@ -12,7 +12,7 @@ function webLink(spot: GeoPosition): string {
   return `https://www.openstreetmap.org/?mlat=${latitude}&mlon=${longitude}&zoom=17`;
 }
 
-export function textOfSpot(spot: GeoPosition): string {
+export function locationText(spot: GeoPosition): string {
   return `📍 ${webLink(spot)} (±${Math.ceil(spot.accuracyMetres)} m)`;
 }
 

@@ -4,21 +4,21 @@ import { MapPin } from 'lucide-react';
 import { useEffect, useState } from 'react';
 import english from '../../../messages/en/places.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
-import { useSendApart } from '../../shell/composer/use-outbox.ts';
+import { useSendFromForm } from '../../shell/composer/use-outbox.ts';
 import type { MessageBodyProps, PoolProps } from '../../shell/feature.ts';
 import { Button } from '../../ui/button.tsx';
 import { Caution } from '../../ui/caution.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
 import { GOOD_METRES, type Located, locate } from './locate.ts';
-import { degreesOf, mapLink, textOfSpot } from './map-links.ts';
+import { degreesOf, locationText, mapLink } from './map-links.ts';
 import { inMenu } from './menu-texts.ts';
-import { type GeoPosition, spotOf } from './place-text.ts';
+import { type GeoPosition, locationOf } from './place-text.ts';
 import './places.css';
 
 const t = texts('places', english);
 
 export function PlaceCard({ entry, tabIndex, mark }: MessageBodyProps) {
-  const spot = spotOf(entry);
+  const spot = locationOf(entry);
   return (
     spot && (
       <>
@@ -58,7 +58,7 @@ function after(ms: number, run: () => void): () => void {
 }
 
 export function PlaceDialog({ pool, onClose }: PoolProps & { readonly onClose: () => void }) {
-  const sendText = useSendApart(pool, 'public');
+  const sendText = useSendFromForm(pool, 'public');
   const [{ state, spot }, setLocated] = useState<Located>({ state: 'searching' });
   const isSearching = state === 'searching';
   useEffect(
@@ -66,7 +66,7 @@ export function PlaceDialog({ pool, onClose }: PoolProps & { readonly onClose: (
     [isSearching],
   );
   const isRough = spot !== undefined && spot.accuracyMetres > GOOD_METRES;
-  const send = () => spot && sendText({ text: textOfSpot(spot) }, onClose);
+  const send = () => spot && sendText({ text: locationText(spot) }, onClose);
   return (
     <Dialog title={inMenu('send')} onClose={onClose}>
       <p role="status">{t(state)}</p>

@@ -12,7 +12,7 @@ const PLACE =
   /^📍 https:\/\/www\.openstreetmap\.org\/\?mlat=(-?\d+\.\d+)&mlon=(-?\d+\.\d+)&zoom=17 \(±(\d{1,8}) m\)$/u;
 
 /** Returns undefined if the message is not a location. */
-export function spotOf(entry: Message): GeoPosition | undefined {
+export function locationOf(entry: Message): GeoPosition | undefined {
   const found = entry.kind === 'text' ? PLACE.exec(entry.text) : null;
   if (found === null) return undefined;
   const [, latitude = 0, longitude = 0, accuracyMetres = 0] = found.map(Number);

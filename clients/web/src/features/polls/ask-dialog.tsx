@@ -2,9 +2,9 @@
 
 import { Plus } from 'lucide-react';
 import { type FormEvent, type KeyboardEvent, useState } from 'react';
-import { isConfirmingWord } from '../../shell/composer/message-field.ts';
+import { isImeComposing } from '../../shell/composer/message-field.ts';
 import { useFormDraft } from '../../shell/composer/use-form-draft.ts';
-import { useSendApart } from '../../shell/composer/use-outbox.ts';
+import { useSendFromForm } from '../../shell/composer/use-outbox.ts';
 import type { PoolProps } from '../../shell/feature.ts';
 import { Button } from '../../ui/button.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
@@ -20,8 +20,8 @@ const QUESTION_LENGTH_MAX = 300;
 
 const EMPTY = { question: '', fields: ['', ''], isMultiple: false };
 
-export function AskDialog({ pool, onClose }: PoolProps & { readonly onClose: () => void }) {
-  const send = useSendApart(pool, 'public');
+export function NewPollDialog({ pool, onClose }: PoolProps & { readonly onClose: () => void }) {
+  const send = useSendFromForm(pool, 'public');
   const { form, change, clear } = useFormDraft(pool.id, 'poll', EMPTY);
   const { question, fields, isMultiple } = form;
   // Only a newly added field gets the focus, not a field that was restored from a stored draft.
@@ -45,7 +45,7 @@ export function AskDialog({ pool, onClose }: PoolProps & { readonly onClose: () 
   const addField = () => change({ fields: [...fields, ''] });
   /** Enter moves to the next answer instead of submitting, because a poll that is sent too early cannot be edited. */
   const onKeyDown = (event: KeyboardEvent<HTMLInputElement>) => {
-    if (event.key !== 'Enter' || isConfirmingWord(event)) return;
+    if (event.key !== 'Enter' || isImeComposing(event)) return;
     event.preventDefault();
     const field = event.currentTarget;
     const all = [...(field.form?.querySelectorAll<HTMLElement>('[enterkeyhint]') ?? [])];

@@ -8,7 +8,7 @@ import type { Feature, PopupProps } from '../../shell/feature.ts';
 import { ConfirmAtMessage } from '../../shell/message/action-menu.tsx';
 import { type Message, maySend, mayWrite } from '../../shell/rights.ts';
 import { messageTraits } from '../../shell/traits.ts';
-import { AskDialog } from './ask-dialog.tsx';
+import { NewPollDialog } from './ask-dialog.tsx';
 import { PollCard } from './poll-card.tsx';
 import { t } from './texts.ts';
 import './polls.css';
@@ -16,7 +16,7 @@ import './polls.css';
 export const polls: Feature = {
   dialogs: {
     poll: inSharedPool(
-      (props) => mayWrite(props.pool) && maySend(props.pool) && <AskDialog {...props} />,
+      (props) => mayWrite(props.pool) && maySend(props.pool) && <NewPollDialog {...props} />,
     ),
   },
   addChoices: [

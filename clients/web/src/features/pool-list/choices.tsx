@@ -40,7 +40,7 @@ function useChoices({ id, listPlace, notifyLevel }: PoolView) {
   return { places, mute, failure: error && <Failure error={error} /> };
 }
 
-export function PlaceButtons({ pool }: PoolProps) {
+export function PinAndArchiveButtons({ pool }: PoolProps) {
   const { places, failure } = useChoices(pool);
   return (
     <>

@@ -2,10 +2,10 @@
 // list of pools. The list itself is in `shell/rail/`.
 
 import type { Feature } from '../../shell/feature.ts';
-import { PlaceButtons, PoolMenu } from './choices.tsx';
+import { PinAndArchiveButtons, PoolMenu } from './choices.tsx';
 
 export const poolList: Feature = {
   dialogs: { 'pool-menu': PoolMenu },
   poolTraits: [({ notifyLevel }) => (notifyLevel === 'none' ? { isMuted: true } : undefined)],
-  detailButtons: [PlaceButtons],
+  detailButtons: [PinAndArchiveButtons],
 };

@@ -20,7 +20,7 @@ import { tooLongInWords } from '../../ui/too-long.ts';
 import { useAction } from '../../ui/use-action.ts';
 import { ONE_PANE, useMediaQuery } from '../../ui/use-screen.ts';
 import { serverAnchorInWords, useServerAnchor } from '../always-on/keepers.ts';
-import { keptChoices, type ServerRetention, setKept } from '../mailbox/kept-on-server.ts';
+import { retentionChoices, type ServerRetention, setKept } from '../mailbox/kept-on-server.ts';
 import { ServerField } from '../mailbox/server-choice.tsx';
 import { JoinForm } from '../ways-in/on-use.ts';
 
@@ -32,7 +32,7 @@ const LATE_OFFER_MAX_MS = 60_000;
  * Turns the mailbox on as soon as the server offers it. On a slow network, a person may create their first pool before
  * the server has said that it has a mailbox.
  */
-function turnOnOnceOffered(rockpool: Rockpool, poolId: Id): void {
+function turnOnMailboxWhenOffered(rockpool: Rockpool, poolId: Id): void {
   const check = () => {
     if (rockpool.view().me?.mailbox === undefined) return;
     stop();
@@ -51,7 +51,7 @@ export function CreatePoolForm(props: {
   const { busy, error, run } = useAction();
   const [name, setName] = useState('');
   const { me } = useView();
-  const choices = keptChoices(me?.mailbox);
+  const choices = retentionChoices(me?.mailbox);
   const [chosen, setChosen] = useState<ServerRetention>();
   const kept = chosen ?? choices.at(-1) ?? 'nothing';
   const hasMailbox = kept !== 'nothing';
@@ -71,7 +71,7 @@ export function CreatePoolForm(props: {
         if (!isKept) await rockpool.keepPool(poolId, false);
         // A failure is ignored, because a banner suggests the mailbox again once a message waits for an offline member.
         if (hasMailbox) await setKept(rockpool, { id: poolId }, kept);
-        else if (chosen === undefined && !isOnServer) turnOnOnceOffered(rockpool, poolId);
+        else if (chosen === undefined && !isOnServer) turnOnMailboxWhenOffered(rockpool, poolId);
         // A notice tells the person if the server's always-on device does not join.
         if (isOnServer && !hasMailbox) void rockpool.addServerAnchor(poolId);
         props.onCreated?.(poolId);

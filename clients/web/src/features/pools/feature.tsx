@@ -15,7 +15,7 @@ import { MemberDialog } from './members/member-dialog.tsx';
 import { MemberList, MembershipButtons } from './members/member-list.tsx';
 import {
   useDeletedMemberBanner,
-  useNamesakeBanner,
+  useDuplicateNameBanner,
   useSecondOwnerBanner,
   useStaleLinkBanner,
   useTimeLimitBanner,
@@ -53,12 +53,15 @@ export const pools: Feature = {
     ),
     member: inSharedPool((props) => <MemberDialog key={props.id} {...props} />),
   },
-  pageParts: [({ pool }) => pool && <Inviting key={pool.id} pool={pool} />, JoinInvitedPool],
+  pageParts: [
+    ({ pool }) => pool && <InviteDialogHost key={pool.id} pool={pool} />,
+    JoinInvitedPool,
+  ],
   poolBanners: [
     useStaleLinkBanner,
     useDeletedMemberBanner,
     useSecondOwnerBanner,
-    useNamesakeBanner,
+    useDuplicateNameBanner,
     useTimeLimitBanner,
   ],
   withoutPools: [atEnd(NoPools)],
@@ -72,7 +75,7 @@ function Ignoring({ pool }: PoolProps) {
 }
 
 /** Stays mounted, unlike the components in `dialogs`, so that it keeps the last link while the dialog is closed. */
-function Inviting({ pool }: PoolProps) {
+function InviteDialogHost({ pool }: PoolProps) {
   const { ownPool } = useView();
   const { isOpen, close } = useDialog('invite', pool.role === 'owner' && pool.id !== ownPool?.id);
   const [made, setMade] = useMadeInvite(pool);

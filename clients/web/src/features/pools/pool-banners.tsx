@@ -81,7 +81,7 @@ export function useStaleLinkBanner(pool: PoolView): PoolBanner | undefined {
 }
 
 /** Of members with the same name, all but the first to join are asked to change their name. */
-export function useNamesakeBanner({ id, members, chat }: PoolView): PoolBanner | undefined {
+export function useDuplicateNameBanner({ id, members, chat }: PoolView): PoolBanner | undefined {
   const [, update] = useReducer((count: number) => count + 1, 0);
   const me = members.find(({ isMe }) => isMe);
   if (me?.distinctName === undefined || chat !== undefined) return undefined;

@@ -5,7 +5,7 @@ import type { ClientView, Me, PoolView } from '@rockpool/client-core';
 type Saved = NonNullable<Me['awaitedPools']>[number];
 
 /** Dummy fields that complete the entry for a pool's newest message. The row shows only its text and time. */
-const UNKNOWN_ORIGIN = {
+const DUMMY_ENTRY_FIELDS = {
   id: '',
   kind: 'text',
   deviceId: '',
@@ -32,7 +32,7 @@ function rowOf({ isChat, orderMs, newest, ...row }: Saved): PoolView {
     ...{ ...row, createdMs: orderMs, role: 'member', unread: 0, ignored: {} },
     ...{
       members: [],
-      entries: newest ? [{ ...UNKNOWN_ORIGIN, ...newest }] : [],
+      entries: newest ? [{ ...DUMMY_ENTRY_FIELDS, ...newest }] : [],
       files: [],
       invites: [],
     },

@@ -5,7 +5,7 @@ import type { ClientView } from '@rockpool/client-core';
 import { LifeBuoy, X } from 'lucide-react';
 import { useState } from 'react';
 import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
-import { keepIfPossible, pageStorage } from '../../platform/adapters/borrowed-computer.ts';
+import { pageStorage, storeIfPossible } from '../../platform/adapters/borrowed-computer.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
 import { useServices, useView } from '../../platform/services.ts';
 import { Banner } from '../../shell/banners/banner.tsx';
@@ -16,9 +16,9 @@ import { Button, IconButton } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { awaitedRows } from './awaited-rows.ts';
-import { unfinishedPasskeys } from './passkey-states.ts';
+import { passkeysToSetUp } from './passkey-states.ts';
 import { RestoreDialog } from './restore-dialog.tsx';
-import { outlookInWords, t } from './texts.ts';
+import { restoreStatusInWords, t } from './texts.ts';
 import '../notifications/notifications.css';
 
 const ASKED_KEY = 'rockpool-restore-asked';
@@ -32,7 +32,7 @@ export const restore: Feature = {
       dialog: 'restore',
       Icon: LifeBuoy,
       label: () => t('title'),
-      hint: outlookInWords,
+      hint: restoreStatusInWords,
       isOffered: isFullDevice,
     },
   ],
@@ -50,7 +50,7 @@ function Offer() {
     // The focused button disappears with the banner, so the focus moves to the list of pools.
     document.querySelector<HTMLElement>('.pool-rail-item')?.focus();
     setEnded(offer.key);
-    keepIfPossible(offer.key, '1');
+    storeIfPossible(offer.key, '1');
   };
   const accept = async () => {
     const done = await run(() => rockpool.setRestorable(true));
@@ -89,7 +89,7 @@ function offerIn({ me, ownPool, pools }: ClientView) {
   if (ownPool?.backup === undefined) return { text: 'offer', key: ASKED_KEY } as const;
   const { isOn, state, openingPasskeys, paperKeyOpens, isLocked } = me.restore;
   if (!isOn || state !== 'saved' || isLocked) return undefined;
-  const unfinished = unfinishedPasskeys(me).at(-1);
+  const unfinished = passkeysToSetUp(me).at(-1);
   if (openingPasskeys === 0 && !paperKeyOpens)
     return { text: unfinished ? 'offer' : 'outlook.noSecret', key: ASKED_KEY } as const;
   return unfinished && me.passkeys.length > 1

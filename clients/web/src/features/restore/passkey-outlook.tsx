@@ -4,11 +4,11 @@ import type { Me } from '@rockpool/client-core';
 import { useServices } from '../../platform/services.ts';
 import { Button } from '../../ui/button.tsx';
 import type { ActionState } from '../../ui/use-action.ts';
-import { unfinishedPasskeys } from './passkey-states.ts';
+import { passkeysToSetUp } from './passkey-states.ts';
 import { passkeyOutlookInWords, t } from './texts.ts';
 
 /** If the passkey cannot restore yet, a button sets that up. */
-export function PasskeyOutlook(
+export function PasskeyRestoreStatus(
   props: Pick<ActionState, 'busy' | 'run'> & { readonly me: Me; readonly passkeyId: string },
 ) {
   const { me, passkeyId, busy, run } = props;
@@ -18,7 +18,7 @@ export function PasskeyOutlook(
   return (
     <>
       <p className="small">{words}</p>
-      {unfinishedPasskeys(me).includes(passkeyId) && (
+      {passkeysToSetUp(me).includes(passkeyId) && (
         <Button busy={busy} onClick={() => run(() => rockpool.setRestorable(true))}>
           {t('passkey.finish')}
         </Button>

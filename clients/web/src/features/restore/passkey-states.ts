@@ -7,7 +7,7 @@ import type { Me } from '@rockpool/client-core';
  * Returns the passkeys that can decrypt the saved data if `hasOpener` is true, and otherwise those that cannot yet.
  * Passkeys that have recently returned no PRF secret on this device are left out.
  */
-function untried({ passkeys, restore }: Me, hasOpener: boolean): readonly string[] {
+function promptablePasskeys({ passkeys, restore }: Me, hasOpener: boolean): readonly string[] {
   const { withoutOpener = [], withoutSecret = [] } = restore ?? {};
   return passkeys
     .map(({ passkeyId }) => passkeyId)
@@ -15,12 +15,12 @@ function untried({ passkeys, restore }: Me, hasOpener: boolean): readonly string
 }
 
 /** Returns the passkeys that cannot decrypt the saved data yet, and for which a prompt could set that up. */
-export function unfinishedPasskeys(me: Me): readonly string[] {
-  return me.restore?.isOn && !me.restore.isLocked ? untried(me, false) : [];
+export function passkeysToSetUp(me: Me): readonly string[] {
+  return me.restore?.isOn && !me.restore.isLocked ? promptablePasskeys(me, false) : [];
 }
 
 export function mayUnlockByPasskey(me: Me): boolean {
-  return me.restore?.isLocked === true && untried(me, true).length > 0;
+  return me.restore?.isLocked === true && promptablePasskeys(me, true).length > 0;
 }
 
 export function mayUnlock(me: Me): boolean {

@@ -15,21 +15,21 @@ import { Switch } from '../../ui/switch.tsx';
 import { inLatin } from '../../ui/typed-code.ts';
 import { type ActionState, useAction } from '../../ui/use-action.ts';
 import { OnlyCopies } from '../shared-folders/on-use.ts';
-import { mayUnlockByPasskey, unfinishedPasskeys } from './passkey-states.ts';
-import { outlookInWords, t } from './texts.ts';
+import { mayUnlockByPasskey, passkeysToSetUp } from './passkey-states.ts';
+import { restoreStatusInWords, t } from './texts.ts';
 
 export function RestoreDialog({ onClose }: DialogProps) {
   const { rockpool } = useServices();
   const view = useView();
   const action = useAction();
   const restore = view.me?.restore;
-  const isUnfinished = view.me !== undefined && unfinishedPasskeys(view.me).length > 0;
+  const isUnfinished = view.me !== undefined && passkeysToSetUp(view.me).length > 0;
   const needsPasskey = isUnfinished || (view.me !== undefined && mayUnlockByPasskey(view.me));
   return (
     <Dialog title={t('title')} onClose={onClose}>
       <div className="dialog-form">
         <p role="status" data-first tabIndex={-1}>
-          {outlookInWords(view)}
+          {restoreStatusInWords(view)}
         </p>
         {isAgentWindow && view.me && <OnlyCopies deviceId={view.me.deviceId} />}
         {action.error !== undefined && <Failure error={action.error} />}
@@ -38,7 +38,7 @@ export function RestoreDialog({ onClose }: DialogProps) {
           (isAgentWindow ? (
             <p className="soft small">{t('inBrowser')}</p>
           ) : (
-            <OnOrOff isOn={restore.isOn} action={action} />
+            <RestoreSwitch isOn={restore.isOn} action={action} />
           ))}
         {restore?.isOn && <ChatBackups action={action} />}
         {isUnfinished && restore?.openingPasskeys !== 0 && (
@@ -65,7 +65,7 @@ export function RestoreDialog({ onClose }: DialogProps) {
   );
 }
 
-function OnOrOff({ isOn, action }: { readonly isOn: boolean; readonly action: ActionState }) {
+function RestoreSwitch({ isOn, action }: { readonly isOn: boolean; readonly action: ActionState }) {
   const { rockpool } = useServices();
   const [isAsking, setAsking] = useState(false);
   const endQuestion = () => {

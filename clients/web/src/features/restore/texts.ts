@@ -3,12 +3,12 @@
 import type { ClientView, Me } from '@rockpool/client-core';
 import english from '../../../messages/en/restore.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
-import { mayUnlock, mayUnlockByPasskey, unfinishedPasskeys } from './passkey-states.ts';
+import { mayUnlock, mayUnlockByPasskey, passkeysToSetUp } from './passkey-states.ts';
 
 export const t = texts('restore', english);
 
 /** Says what could be restored if this device were lost, and which single step would improve that most. */
-export function outlookInWords({ me, pools, ownPool }: ClientView): string {
+export function restoreStatusInWords({ me, pools, ownPool }: ClientView): string {
   const restore = me?.restore;
   if (me === undefined || restore === undefined) return t('outlook.noServer');
   if (restore.isLocked) return lockedInWords(me);
@@ -18,7 +18,7 @@ export function outlookInWords({ me, pools, ownPool }: ClientView): string {
   const isSaving = [ownPool, ...pools].some((it) => it?.backup?.isSaving);
   if (restore.state === 'checking' || isSaving) return t('outlook.checking');
   if (restore.openingPasskeys === 0 && !restore.paperKeyOpens)
-    return t(unfinishedPasskeys(me).length > 0 ? 'outlook.noKey' : 'outlook.noSecret');
+    return t(passkeysToSetUp(me).length > 0 ? 'outlook.noKey' : 'outlook.noSecret');
   const key = restore.openingPasskeys > 0 ? 'passkey' : 'paper';
   const count = pools.filter((it) => !it.backup?.isOn || it.backup.error).length;
   const outlook = t(count === 0 ? 'outlook.all' : 'outlook.most', { key, count });

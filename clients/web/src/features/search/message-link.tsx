@@ -6,7 +6,7 @@ import { useMemo } from 'react';
 import { hashOf } from '../../platform/place/place.ts';
 import { openEntry } from '../../platform/place/use-place.ts';
 import { setFoundWords } from '../../shell/conversation/found-words.ts';
-import { withoutMarks } from '../../shell/message/markdown.ts';
+import { withoutMarkup } from '../../shell/message/markdown.ts';
 import { PlainMessage } from '../../shell/message/plain-message.tsx';
 import { textWords } from '../../shell/traits.ts';
 import { Avatar } from '../../ui/avatar.tsx';
@@ -38,7 +38,7 @@ export function MessageLink(props: LinkProps) {
 
 function textOf(entry: TextEntry | FileEntry): string {
   if (entry.kind === 'file') return fileName(entry);
-  return textWords(entry.shortText ?? entry.text) ?? withoutMarks(entry.text);
+  return textWords(entry.shortText ?? entry.text) ?? withoutMarkup(entry.text);
 }
 
 function Link(props: LinkProps) {

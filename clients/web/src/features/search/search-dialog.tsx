@@ -43,7 +43,7 @@ const HITS_MAX = 1_000;
  * The last search from which a hit was opened, so that Back can restore the search. It is not put into the URL, which
  * browsers store.
  */
-let interrupted:
+let searchToRestore:
   | { readonly from: Id; readonly form: SearchForm; readonly limit: number; readonly entryId: Id }
   | undefined;
 
@@ -54,7 +54,7 @@ export function SearchDialog(props: {
   readonly onClose: () => void;
 }) {
   const { pools, poolId: from = '' } = props;
-  const before = interrupted?.from === from ? interrupted : undefined;
+  const before = searchToRestore?.from === from ? searchToRestore : undefined;
   const [form, setForm] = useState<SearchForm>(
     before?.form ?? { ...NO_FILTERS, words: '', poolId: from },
   );
@@ -64,7 +64,7 @@ export function SearchDialog(props: {
   const { answer, isSlow } = useSearch(query);
   const frame = useRef<HTMLElement>(null);
   useEffect(() => {
-    interrupted = undefined;
+    searchToRestore = undefined;
     frame.current?.querySelector('input')?.select();
   }, []);
 
@@ -102,7 +102,7 @@ export function SearchDialog(props: {
                   note={form.poolId === '' ? poolName(pool) : undefined}
                   words={answer?.query.words}
                   onOpen={() => {
-                    interrupted = { from, form, limit, entryId: entry.id };
+                    searchToRestore = { from, form, limit, entryId: entry.id };
                   }}
                 />
               </li>

@@ -7,7 +7,7 @@ import { texts } from '../../platform/language/texts.ts';
 import { openDialog } from '../../platform/place/use-place.ts';
 import { useView } from '../../platform/services.ts';
 import { serversInWords } from '../../shell/rail/server-status.tsx';
-import { drawAll, useSlots } from '../../shell/slots.ts';
+import { renderSlot, useSlots } from '../../shell/slots.ts';
 import { Advanced } from '../../ui/advanced.tsx';
 import { Avatar } from '../../ui/avatar.tsx';
 import { Dialog } from '../../ui/dialog.tsx';
@@ -52,7 +52,7 @@ export function SettingsScreen({ onClose }: { readonly onClose: () => void }) {
       ) : (
         <TranslationNotice />
       )}
-      <Advanced startsOpen={me.hidesAddress}>{drawAll(advancedSettings, {})}</Advanced>
+      <Advanced startsOpen={me.hidesAddress}>{renderSlot(advancedSettings, {})}</Advanced>
       <p className="dialog-section soft small">{serversInWords(view.server)}</p>
       <OperatorLine />
       <p className="small">

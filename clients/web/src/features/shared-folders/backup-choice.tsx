@@ -25,7 +25,7 @@ type BackupFit = ReturnType<FolderRequests['backupFit']>['fit'];
  * Returns the folder's size and the backup's free space. The result is undefined until the agent has measured the
  * folder, or if the servers do not report their free space.
  */
-function useFit({ poolId, folder, choice, obeysGitignore = false }: Measured): BackupFit {
+function useBackupFit({ poolId, folder, choice, obeysGitignore = false }: Measured): BackupFit {
   const ask = useAgent();
   const [fit, setFit] = useState<BackupFit>();
   useEffect(() => {
@@ -53,7 +53,7 @@ function fitInWords({ bytes, roomBytes: spaceBytes }: NonNullable<BackupFit>): s
 }
 
 function FitNotice(props: Measured) {
-  const fit = useFit(props);
+  const fit = useBackupFit(props);
   return (
     <div role="status" className="synced-status">
       {fit && fit.bytes > fit.roomBytes && <Caution>{fitInWords(fit)}</Caution>}
@@ -103,7 +103,7 @@ export function BackupSwitch({ folder }: Pick<ScreenProps, 'folder'>) {
  */
 export function BackupQuestion({ folder: { id, poolId } }: Pick<ScreenProps, 'folder'>) {
   const { request, busy, failure } = useRequest();
-  const fit = useFit({ poolId, folder: id });
+  const fit = useBackupFit({ poolId, folder: id });
   const answer = (isBackedUp: boolean) => request('setFolderBackedUp', { folder: id, isBackedUp });
   return (
     <>

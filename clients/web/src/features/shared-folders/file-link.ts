@@ -23,7 +23,7 @@ export function postedText(name: string, origin: string, place: Place): string {
 }
 
 /** The origin is ignored, because members may reach one cluster under several names. */
-export function postedIn(
+export function parsePostedText(
   text: string,
 ): { readonly name: string; readonly place: Place } | undefined {
   const [, name, hash] = POSTED.exec(text) ?? [];

@@ -60,13 +60,13 @@ export function FolderDialog({
         {summary === undefined && <Lead>{t(isGone ? 'gone' : 'loading')}</Lead>}
         {summary !== undefined && folder === undefined && <Join folder={summary} />}
         {folder && !isInner && <Overview {...{ folder, show, browsing, browse }} />}
-        {isInner && <Inner {...{ folder, show, screen }} />}
+        {isInner && <DetailScreen {...{ folder, show, screen }} />}
       </Step>
     </Dialog>
   );
 }
 
-function Inner({ screen, ...props }: ScreenProps & { readonly screen: Screen }) {
+function DetailScreen({ screen, ...props }: ScreenProps & { readonly screen: Screen }) {
   if (screen.name === 'versions') return <Versions {...props} path={screen.path} />;
   if (screen.name === 'rewind') return <Rewind {...props} timeMs={screen.timeMs} />;
   if (screen.name === 'conflicts') return <Conflicts {...props} />;

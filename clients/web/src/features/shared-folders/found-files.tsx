@@ -13,16 +13,16 @@ import { nameOf, parentOf } from './words.ts';
 import './shared-folders.css';
 
 const FILES_PER_FOLDER = 20;
-const PAUSE_MS = 150;
+const DEBOUNCE_MS = 150;
 
-interface Searched {
+interface SearchedFolder {
   readonly poolId: Id;
   readonly id: Id;
   readonly name: string;
 }
 
 export interface FoundFile {
-  readonly folder: Searched;
+  readonly folder: SearchedFolder;
   readonly path: string;
   readonly link: string;
 }
@@ -40,7 +40,7 @@ export function useFoundFiles(pools: readonly PoolView[], words: string): readon
   const [found, setFound] = useState({ words, files: [] as readonly FoundFile[] });
   useEffect(() => {
     let isWanted = true;
-    const filesIn = async (folder: Searched) => {
+    const filesIn = async (folder: SearchedFolder) => {
       const listing = { words, count: FILES_PER_FOLDER };
       const page = await (askAgent?.('folderFiles', { folder: folder.id, ...listing }) ??
         rockpool.listFolder(folder.poolId, folder.id, listing));
@@ -48,9 +48,9 @@ export function useFoundFiles(pools: readonly PoolView[], words: string): readon
       return rows.flatMap(({ path, link }) => (link ? { folder, path, link } : []));
     };
     const timer = setTimeout(async () => {
-      const files = await Promise.all((JSON.parse(searched) as Searched[]).map(filesIn));
+      const files = await Promise.all((JSON.parse(searched) as SearchedFolder[]).map(filesIn));
       if (isWanted) setFound({ words, files: files.flat() });
-    }, PAUSE_MS);
+    }, DEBOUNCE_MS);
     return () => {
       isWanted = false;
       clearTimeout(timer);

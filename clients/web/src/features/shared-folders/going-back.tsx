@@ -150,12 +150,16 @@ export function Rewind({
 }: ScreenProps & { readonly timeMs: number | undefined }) {
   return (
     <Step key={timeMs}>
-      {timeMs === undefined ? <Moments {...props} /> : <Plan {...props} timeMs={timeMs} />}
+      {timeMs === undefined ? (
+        <RewindTimePicker {...props} />
+      ) : (
+        <RewindPreview {...props} timeMs={timeMs} />
+      )}
     </Step>
   );
 }
 
-function Moments({ folder, show }: ScreenProps) {
+function RewindTimePicker({ folder, show }: ScreenProps) {
   const listed = useList('folderMoments', folder);
   const [typed, setTyped] = useState('');
   const choose = (timeMs: number) => show({ name: 'rewind', timeMs: Math.max(0, timeMs) });
@@ -194,7 +198,7 @@ function Moments({ folder, show }: ScreenProps) {
 }
 
 /** Shows what rewinding the folder would change, and rewinds it on request. */
-function Plan({ folder, show, timeMs }: ScreenProps & { readonly timeMs: number }) {
+function RewindPreview({ folder, show, timeMs }: ScreenProps & { readonly timeMs: number }) {
   const { request, busy, failure } = useRequest();
   const [result, setResult] = useState<{
     readonly files: RestoredFiles;

@@ -11,7 +11,7 @@ import { Button, IconButton } from '../../ui/button.tsx';
 import { t } from './texts.ts';
 import { useUnadded } from './unadded-files.ts';
 
-export const knownFolder = (id: Id) => pageFlag(`rockpool.folder.${id.slice(0, 16)}`);
+export const folderSeenFlag = (id: Id) => pageFlag(`rockpool.folder.${id.slice(0, 16)}`);
 
 export function useOnDemandBanner({
   id: poolId,
@@ -24,11 +24,12 @@ export function useOnDemandBanner({
   const [, update] = useReducer((count: number) => count + 1, 0);
   const lacking = onDemandFolders.find(({ id }) => files.some(({ folder }) => folder === id));
   const waiting = onDemandFolders.find(({ waitsIn }) => waitsIn !== 'mailbox');
-  const folder = lacking ?? waiting ?? onDemandFolders.find(({ id }) => !knownFolder(id).isSet());
+  const folder =
+    lacking ?? waiting ?? onDemandFolders.find(({ id }) => !folderSeenFlag(id).isSet());
   if (folder === undefined) return undefined;
   const about = lacking ? 'unadded' : waiting ? 'waiting' : 'new';
   const dismiss = () => {
-    knownFolder(folder.id).set(true);
+    folderSeenFlag(folder.id).set(true);
     update();
   };
   const content = (

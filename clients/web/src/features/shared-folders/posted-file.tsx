@@ -5,10 +5,10 @@ import { goTo, places } from '../../platform/place/use-place.ts';
 import type { MessageBodyProps } from '../../shell/feature.ts';
 import type { Message } from '../../shell/rights.ts';
 import { Button } from '../../ui/button.tsx';
-import { postedIn } from './file-link.ts';
+import { parsePostedText } from './file-link.ts';
 
 export const postedFileOf = (entry: Message) =>
-  entry.kind === 'text' ? postedIn(entry.text) : undefined;
+  entry.kind === 'text' ? parsePostedText(entry.text) : undefined;
 
 export function PostedFile({ entry, mark, tabIndex }: MessageBodyProps) {
   const { name, place } = postedFileOf(entry) ?? {};

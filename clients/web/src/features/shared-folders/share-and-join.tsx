@@ -38,7 +38,7 @@ type Found = ReturnType<FolderRequests['folderPlace']>;
  * Asks the agent which directory a folder of this name would get. `found` is undefined until the agent has checked the
  * directory.
  */
-function useFolderPlace(name: string, obeysGitignore = false) {
+function useFolderDirectory(name: string, obeysGitignore = false) {
   const ask = useAgent();
   const [place, setPlace] = useState<FolderPlace>({});
   const [answer, setAnswer] = useState<{ place: FolderPlace; name: string; found: Found }>();
@@ -58,7 +58,7 @@ function useFolderPlace(name: string, obeysGitignore = false) {
   return { place, setPlace, found: isFor ? answer.found : undefined };
 }
 
-function PlaceField(props: {
+function DirectoryField(props: {
   readonly found: Found | undefined;
   readonly hint: string;
   readonly onChosen: (chosen: Chosen) => void;
@@ -86,7 +86,7 @@ function useHasAlwaysOn(poolId: string): boolean {
 }
 
 /** Sets whether always-on devices store the folder. It is hidden while it is off and the pool has no such device. */
-export function KeptSwitch(props: {
+export function AlwaysOnCopySwitch(props: {
   readonly poolId: string;
   readonly isOn: boolean;
   readonly busy: boolean;
@@ -117,7 +117,7 @@ export function ShareDialog(
   const isKept = useHasAlwaysOn(poolId) && wantsKept;
   const [isBackedUp, setBackedUp] = useState(true);
   const name = typed.trim();
-  const { place, setPlace, found } = useFolderPlace(name, true);
+  const { place, setPlace, found } = useFolderDirectory(name, true);
   const [wantsAll, setAll] = useState(false);
   const ignored = found?.ignored.count ? found.ignored : undefined;
   const obeysGitignore = !(ignored && wantsAll);
@@ -143,7 +143,7 @@ export function ShareDialog(
   return (
     <Dialog title={t('shareFolder')} onClose={props.onClose}>
       <form className="dialog-form" onSubmit={share}>
-        <PlaceField
+        <DirectoryField
           found={found}
           hint={t('chooseOrName')}
           onChosen={(chosen) => {
@@ -192,7 +192,7 @@ export function ShareDialog(
           isOn={isBackedUp}
           onChange={setBackedUp}
         />
-        <KeptSwitch {...{ poolId, busy }} isOn={isKept} onChange={setKept} />
+        <AlwaysOnCopySwitch {...{ poolId, busy }} isOn={isKept} onChange={setKept} />
         {namesake && (
           <FolderNotice text={t('namesake', { name })}>
             <Button onClick={() => props.onShared(namesake.id)}>{t('joinInstead')}</Button>
@@ -210,7 +210,7 @@ export function ShareDialog(
 export function Join({ folder }: { readonly folder: FolderSummary }) {
   const { id, name, people, poolId } = folder;
   const pool = usePoolName(poolId) ?? '';
-  const { place, setPlace, found } = useFolderPlace(name);
+  const { place, setPlace, found } = useFolderDirectory(name);
   const { request, busy, failure } = useRequest();
   const [isJoined, setJoined] = useState(false);
   const [leftOut, setLeftOut] = useState<readonly string[]>([]);
@@ -227,7 +227,7 @@ export function Join({ folder }: { readonly folder: FolderSummary }) {
         {writersInWords(folder)} {folder.isBackedUp && ofState('inBackup')}
       </Lead>
       <Subfolders {...{ folder, leftOut, setLeftOut }} />
-      <PlaceField
+      <DirectoryField
         found={found}
         hint={t('loading')}
         onChosen={(it) => setPlace({ choice: it.id })}

@@ -18,7 +18,7 @@ import { FileList, type Place, SearchField } from './file-list.tsx';
 import { Deleted } from './going-back.tsx';
 import { FolderNotice, List, Row, usePool } from './parts.tsx';
 import type { ScreenProps } from './screen.ts';
-import { KeptSwitch } from './share-and-join.tsx';
+import { AlwaysOnCopySwitch } from './share-and-join.tsx';
 import { Space } from './space.tsx';
 import { t as ofState } from './state-words.ts';
 import { t } from './texts.ts';
@@ -185,7 +185,7 @@ function Settings({ folder, show, details, refreshDetails }: TabProps) {
       )}
       <BackupSwitch folder={folder} />
       {!folder.here.isReadOnly && (
-        <KeptSwitch
+        <AlwaysOnCopySwitch
           {...{ poolId: folder.poolId, isOn: folder.here.isKept === true, busy }}
           onChange={(isKept) => request('setFolderKept', { folder: folder.id, isKept })}
         />

@@ -19,7 +19,7 @@ const RETRY_MS = 1_000;
 /** An open list checks at this interval whether its folder has changed. */
 const POLL_MS = 250;
 /** The pause before a list is requested again is at least the agent's last response time multiplied by this. */
-const REST_FACTOR = 4;
+const POLL_PAUSE_FACTOR = 4;
 
 export type JoinedFolder = FolderSummary & Required<Pick<FolderSummary, 'here'>>;
 
@@ -85,7 +85,7 @@ export function useList<Op extends keyof FolderLists>(
             : { error: errorInWords(answer.error) },
         );
       }
-      setTimeout(follow, Math.max(POLL_MS, REST_FACTOR * (performance.now() - startMs)));
+      setTimeout(follow, Math.max(POLL_MS, POLL_PAUSE_FACTOR * (performance.now() - startMs)));
     };
     void follow();
     return () => {

@@ -4,9 +4,9 @@
 import type { ActionError } from '@rockpool/client-core';
 import type {
   FolderAuthorship,
-  FolderHere,
   FolderPeer,
   FolderSummary,
+  LocalFolderStatus,
 } from '@rockpool/client-core/window';
 import { bytesInWords, dateInWords, listInWords } from '../../ui/words.ts';
 import { t } from './texts.ts';
@@ -105,7 +105,7 @@ export function parentOf(path: string): string {
   return path.slice(0, Math.max(0, path.lastIndexOf('/')));
 }
 
-type Loosened = NonNullable<FolderHere['loosened']>;
+type Loosened = NonNullable<LocalFolderStatus['loosened']>;
 const PATHS_SHOWN = 10;
 
 export function pathsInWords({ count, first }: Loosened['files']): string {

@@ -17,7 +17,7 @@ import { Phrases } from '../../ui/phrases.tsx';
 import { poolName } from '../../ui/pool-name.ts';
 import { useAction } from '../../ui/use-action.ts';
 import { bytesInWords, dateInWords } from '../../ui/words.ts';
-import { backupOfCopies } from '../backup/files.ts';
+import { filesBackupInWords } from '../backup/files.ts';
 import { SaveFiles } from '../files/save-files.tsx';
 import { type Copy, copiesToFree, inPools } from './choose-copies.ts';
 import './storage.css';
@@ -125,7 +125,7 @@ function Choice({ copies, storage, onFreed }: Props & { readonly copies: readonl
       {step === 'asking' && (
         <div role="alert" tabIndex={-1} ref={takeFocus}>
           <Caution>
-            {t('last.question', { count: unneeded.length })} {backupOfCopies(unneeded)}
+            {t('last.question', { count: unneeded.length })} {filesBackupInWords(unneeded)}
           </Caution>
         </div>
       )}

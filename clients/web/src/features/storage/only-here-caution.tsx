@@ -10,7 +10,7 @@ import { Button } from '../../ui/button.tsx';
 import { Caution } from '../../ui/caution.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { bytesInWords } from '../../ui/words.ts';
-import { backupOfPools } from '../backup/files.ts';
+import { poolsBackupInWords } from '../backup/files.ts';
 import { useStorage } from './pool-limit.tsx';
 
 const t = texts('storage', english);
@@ -44,7 +44,7 @@ export function OnlyHereCaution(props: {
     <>
       <Caution>
         {t(`last.${only}`, { count, size: bytesInWords(bytes) })}{' '}
-        {backupOfPools(
+        {poolsBackupInWords(
           poolId === undefined ? [ownPool, ...pools] : pools.filter(({ id }) => id === poolId),
         )}
       </Caution>

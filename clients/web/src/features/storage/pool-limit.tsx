@@ -13,7 +13,7 @@ import './storage.css';
 
 const t = texts('storage', english);
 
-const AS_OTHERS = -1;
+const USE_DEFAULT_LIMIT = -1;
 
 /** Sets the size up to which the files of one pool are downloaded to this device automatically. */
 export function PoolLimit({ poolId }: { readonly poolId: Id }) {
@@ -26,7 +26,8 @@ export function PoolLimit({ poolId }: { readonly poolId: Id }) {
     const now = await rockpool.fileSettings();
     if (!now.ok) return now;
     const { [poolId]: _, ...others } = now.value.askAboveBytesByPool;
-    const askAboveBytesByPool = bytes === AS_OTHERS ? others : { ...others, [poolId]: bytes };
+    const askAboveBytesByPool =
+      bytes === USE_DEFAULT_LIMIT ? others : { ...others, [poolId]: bytes };
     return rockpool.setFileSettings({ askAboveBytesByPool });
   };
   return (
@@ -34,8 +35,11 @@ export function PoolLimit({ poolId }: { readonly poolId: Id }) {
       <SelectField
         label={t('ask')}
         hint={t('inPool')}
-        value={limit ?? AS_OTHERS}
-        options={[{ value: AS_OTHERS, text: t('asOthers') }, ...askOptions(limit ?? 0)]}
+        value={limit ?? USE_DEFAULT_LIMIT}
+        options={[
+          { value: USE_DEFAULT_LIMIT, text: t('asOthers') },
+          ...autoDownloadOptions(limit ?? 0),
+        ]}
         onChoose={(bytes) => change(() => set(bytes))}
       />
       {error !== undefined && <Failure error={error} />}
@@ -57,7 +61,7 @@ export function cacheOptions(current: number) {
   return including(CACHE_SIZES, current).map((value) => ({ value, text: bytesInWords(value) }));
 }
 
-export function askOptions(current: number) {
+export function autoDownloadOptions(current: number) {
   return including(FILE_SIZES, current).map((value) => ({ value, text: limitInWords(value) }));
 }
 

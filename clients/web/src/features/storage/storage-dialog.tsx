@@ -17,14 +17,14 @@ import { SelectField } from '../../ui/select-field.tsx';
 import { bytesInWords } from '../../ui/words.ts';
 import { LinkList, useFileLinks } from '../file-links/link-list.tsx';
 import { LastCopies } from './last-copies.tsx';
-import { askOptions, cacheOptions, useStorage } from './pool-limit.tsx';
+import { autoDownloadOptions, cacheOptions, useStorage } from './pool-limit.tsx';
 import './storage.css';
 
 const t = texts('storage', english);
 
 const REFRESH_MS = 2_000;
 /** One click frees at most this many bytes. */
-const FREED_BYTES = 2_000_000_000;
+const FREED_BYTES_MAX = 2_000_000_000;
 
 export function StorageDialog(props: {
   readonly pools: readonly PoolView[];
@@ -50,7 +50,7 @@ export function StorageDialog(props: {
       {props.pools.some(hasStoppedFile) && <Caution>{t('deviceFull')}</Caution>}
       {storage !== undefined && (
         <>
-          <Use storage={storage} freed={freed} busy={busy} onFree={freeUp} />
+          <StorageUsage storage={storage} freed={freed} busy={busy} onFree={freeUp} />
           <LastCopies storage={storage} pools={props.pools} onFreed={onFreed} />
           <PoolUses storage={storage} pools={props.pools} onFree={freeUp} />
           {!isBorrowed && (
@@ -72,9 +72,11 @@ interface UseProps {
   readonly onFree: (bytes: number, poolId?: Id) => void;
 }
 
-function Use(props: UseProps & { readonly freed: number | undefined; readonly busy: boolean }) {
+function StorageUsage(
+  props: UseProps & { readonly freed: number | undefined; readonly busy: boolean },
+) {
   const { bytes, files, freeableBytes, lastCopyBytes, settings } = props.storage;
-  const offered = Math.min(FREED_BYTES, freeableBytes);
+  const offered = Math.min(FREED_BYTES_MAX, freeableBytes);
   const limit = bytesInWords(settings.cacheBytes);
   return (
     <div className="dialog-choice storage-use" tabIndex={-1}>
@@ -159,7 +161,7 @@ function Limits(props: {
         label={t('ask')}
         hint={t('askHint')}
         value={askAboveBytes}
-        options={askOptions(askAboveBytes)}
+        options={autoDownloadOptions(askAboveBytes)}
         onChoose={(bytes) => onSet({ askAboveBytes: bytes })}
       />
       <Advanced startsOpen={storage.bytes >= cacheBytes}>
@@ -185,7 +187,7 @@ function Limits(props: {
           <SelectField
             label={t('askMetered')}
             value={askAboveMeteredBytes}
-            options={askOptions(askAboveMeteredBytes)}
+            options={autoDownloadOptions(askAboveMeteredBytes)}
             onChoose={(bytes) => onSet({ askAboveMeteredBytes: bytes })}
           />
         )}

@@ -8,7 +8,7 @@ import english from '../../../messages/en/computer.json' with { type: 'json' };
 import { texts } from '../../platform/language/texts.ts';
 import { useServices } from '../../platform/services.ts';
 import { Observable } from '../../ui/observable.ts';
-import { ownError } from '../../ui/own-error.ts';
+import { pageError } from '../../ui/own-error.ts';
 import { useAction } from '../../ui/use-action.ts';
 
 export const t = texts('computer', english);
@@ -35,10 +35,10 @@ const FAILURES = {
   NEARBY_NOT_SAVED: 'broken',
 } as const;
 
-export function inOwnWords<T>(result: ActionResult<T>): ActionResult<T> {
+export function withTranslatedError<T>(result: ActionResult<T>): ActionResult<T> {
   if (result.ok || !Object.hasOwn(FAILURES, result.error.code)) return result;
   const name = FAILURES[result.error.code as keyof typeof FAILURES];
-  return { ok: false, error: ownError(t, name) };
+  return { ok: false, error: pageError(t, name) };
 }
 
 const isCancelled = ({ code }: ActionError) => String(code) === 'WINDOW_CANCELLED';
@@ -62,7 +62,7 @@ export function useAgentWork() {
       signal.throwIfAborted();
       setProgress({ value, max });
     };
-    return run(async () => inOwnWords(await work(onProgress))).finally(() =>
+    return run(async () => withTranslatedError(await work(onProgress))).finally(() =>
       setProgress(undefined),
     );
   }
@@ -80,7 +80,7 @@ export async function saveByAgent(
     signal?.throwIfAborted();
     onBytes?.(bytes);
   };
-  const saved = inOwnWords(await askAgent('save', { ...file, onProgress }));
+  const saved = withTranslatedError(await askAgent('save', { ...file, onProgress }));
   if (!saved.ok) return isCancelled(saved.error) ? { ok: true, value: undefined } : saved;
   lastSaved.set(saved.value);
   return { ok: true, value: saved.value.name };

@@ -16,7 +16,7 @@ const MINUTES_PER_DAY = 24 * 60;
 const HOURS = Array.from({ length: 24 }, (_, hour) => hour * 60);
 const ALWAYS = -1;
 /** When a person first chooses a start time, the end is set this many minutes later. */
-const HOURS_MINUTES = 8 * 60;
+const DEFAULT_PERIOD_MINUTES = 8 * 60;
 
 export function LimitsDialog({ onClose }: { readonly onClose: () => void }) {
   const askAgent = useAgent();
@@ -71,7 +71,10 @@ function Hours(props: {
   const chooseStart = (start: number) => {
     if (start === ALWAYS) return props.onChoose([0, MINUTES_PER_DAY]);
     const keepsEnd = !isAlways && start !== until % MINUTES_PER_DAY;
-    return props.onChoose([start, keepsEnd ? until : (start + HOURS_MINUTES) % MINUTES_PER_DAY]);
+    return props.onChoose([
+      start,
+      keepsEnd ? until : (start + DEFAULT_PERIOD_MINUTES) % MINUTES_PER_DAY,
+    ]);
   };
   return (
     <>

@@ -18,7 +18,7 @@ import { Switch } from '../../ui/switch.tsx';
 import { useAction } from '../../ui/use-action.ts';
 import { usePolled } from '../../ui/use-polled.ts';
 import { bytesInWords } from '../../ui/words.ts';
-import { inOwnWords, t, useAgent, useAgentWork } from './agent-work.ts';
+import { t, useAgent, useAgentWork, withTranslatedError } from './agent-work.ts';
 import { Saved } from './saved-banner.tsx';
 
 interface PendingQuestion extends NearbyQuestion {
@@ -134,7 +134,7 @@ function Choices(props: {
   const own = usePolled(useCallback(() => askAgent('nearbyOwn', {}), [askAgent]));
   const { busy, error, run } = useAction();
   const setOwn = (isOn: boolean) =>
-    run(async () => inOwnWords(await askAgent('nearbyOwn', { isOn }))).then(own.refresh);
+    run(async () => withTranslatedError(await askAgent('nearbyOwn', { isOn }))).then(own.refresh);
   return (
     <Step>
       <section className="dialog-choice">

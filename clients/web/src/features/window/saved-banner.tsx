@@ -7,7 +7,7 @@ import { Button, IconButton } from '../../ui/button.tsx';
 import { Failure } from '../../ui/failure.tsx';
 import { useObservable } from '../../ui/observable.ts';
 import { useAction } from '../../ui/use-action.ts';
-import { inOwnWords, lastSaved, t, useAgent } from './agent-work.ts';
+import { lastSaved, t, useAgent, withTranslatedError } from './agent-work.ts';
 
 export function SavedBar() {
   const saved = useObservable(lastSaved);
@@ -32,7 +32,7 @@ export function SavedBar() {
 export function Saved({ saved }: { readonly saved: Chosen }) {
   const askAgent = useAgent();
   const { error, run } = useAction();
-  const show = async () => inOwnWords(await askAgent('showInFolder', { id: saved.id }));
+  const show = async () => withTranslatedError(await askAgent('showInFolder', { id: saved.id }));
   return (
     <>
       <p className="window-path">{t('saved', { path: saved.path })}</p>

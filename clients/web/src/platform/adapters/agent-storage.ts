@@ -54,10 +54,10 @@ export class AgentValues implements PageStorage {
     this.#agent = agent;
     const onAll = (all: Values) => {
       const keys = new Set([...this.#values.keys(), ...Object.keys(all)]);
-      for (const key of keys) this.#take(key, all[key]);
+      for (const key of keys) this.#applyFromAgent(key, all[key]);
     };
     agent
-      .call('watchValues', [onAll, (...change: Change) => this.#take(...change)])
+      .call('watchValues', [onAll, (...change: Change) => this.#applyFromAgent(...change)])
       .catch(logged('The values of the window are not watched.'));
     for (const change of this.#unsaved.values()) this.#send(change);
   }
@@ -86,7 +86,7 @@ export class AgentValues implements PageStorage {
     return true;
   }
 
-  #take(key: string, value?: string): void {
+  #applyFromAgent(key: string, value?: string): void {
     if (!this.#unsaved.has(key) && this.#apply(key, value)) this.#onChangedElsewhere();
   }
 

@@ -24,13 +24,13 @@ const ERROR_NAMES: Readonly<Record<string, string>> = {
 const CLOSED = 'the file storage of this tab was closed';
 
 type WithoutId<T> = T extends unknown ? Omit<T, 'id'> : never;
-interface Waiting {
+interface PendingRequest {
   resolve(answer: Extract<BlobAnswer, { ok: true }>): void;
   reject(error: Error): void;
 }
 
 export function browserBlobs(): BrowserBlobs {
-  const waiting = new Map<number, Waiting>();
+  const waiting = new Map<number, PendingRequest>();
   let worker: Worker | undefined;
   let next = 0;
   let closed = false;

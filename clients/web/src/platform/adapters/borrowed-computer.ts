@@ -20,17 +20,17 @@ export function keysIn(storage: PageStorage): readonly string[] {
 
 /** Returns the storage for small settings and drafts. */
 export function pageStorage(): PageStorage {
-  return isBorrowedComputer ? memoryStorage : (lockedStorage ?? localStorage);
+  return isBorrowedComputer ? memoryStorage : (replacementStorage ?? localStorage);
 }
 
-let lockedStorage: PageStorage | undefined;
+let replacementStorage: PageStorage | undefined;
 
 /**
  * Replaces localStorage as the page's storage. The replacement normally encrypts drafts. With the passkey lock on, it
  * also encrypts settings. In an agent's window, it stores both in the agent.
  */
 export function setPageStorage(storage: PageStorage): void {
-  lockedStorage = storage;
+  replacementStorage = storage;
 }
 
 const values = new Map<string, string>();
@@ -45,7 +45,7 @@ const memoryStorage = {
  * Stores a value that the page can work without, such as the pool that was open last. If the disk is full, the value is
  * lost and nothing is thrown.
  */
-export function keepIfPossible(key: string, value: string): void {
+export function storeIfPossible(key: string, value: string): void {
   try {
     pageStorage().setItem(key, value);
   } catch (cause) {

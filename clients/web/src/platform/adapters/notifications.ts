@@ -6,19 +6,19 @@ import { logged } from '../log.ts';
 import {
   type About,
   type CallAnswer,
+  type ClickedTarget,
   changeRow,
   changeState,
   NOTIFICATIONS_DATABASE,
   type Notifying,
   OPENED_ROW,
-  type OpenedPlace,
-  withNotifications,
+  withNotificationsLock,
 } from '../service-worker/notifications.ts';
 
 /** The timeout of `endNotifications`, because unsubscribing may hang on the browser's push service. */
 const END_TIMEOUT_MS = 3_000;
 /** A tap on a notification is ignored after this time, because the page was then opened for another reason. */
-const OPENING_MAX_MS = 20_000;
+const TAP_AGE_MAX_MS = 20_000;
 
 /**
  * Returns the service worker's registration, or undefined without the permission to notify. Android shows notifications
@@ -35,7 +35,7 @@ export async function closeNotifications(
 ): Promise<void> {
   const worker = shownBy ?? (await notifyingWorker());
   if (worker === undefined) return;
-  await withNotifications(async () => {
+  await withNotificationsLock(async () => {
     for (const shown of await worker.getNotifications())
       if (isDone(shown.data ?? {})) shown.close();
   });
@@ -56,8 +56,8 @@ export async function takeCallAnswer(entryId: string): Promise<CallAnswer | unde
 /** Returns the path of the notification that the person has just tapped, if any, and removes it from storage. */
 export async function takeOpenedPath(): Promise<string | undefined> {
   let path: string | undefined;
-  await changeRow<OpenedPlace>(OPENED_ROW, (opened) => {
-    if (opened && Date.now() - opened.timeMs < OPENING_MAX_MS) path = opened.path;
+  await changeRow<ClickedTarget>(OPENED_ROW, (opened) => {
+    if (opened && Date.now() - opened.timeMs < TAP_AGE_MAX_MS) path = opened.path;
     return undefined;
   });
   return path;

@@ -7,7 +7,7 @@ import { readAssertion, readRegistration, readSecret } from './passkey-answers.t
 
 const CEREMONY_TIMEOUT_MS = 120_000;
 /** A refusal within this time comes from the browser, because no person closes a prompt so quickly. */
-const AT_ONCE_MS = 1_000;
+const INSTANT_REFUSAL_MS = 1_000;
 /** ES256, EdDSA and RS256, the algorithms that every client can verify. */
 const ALGORITHMS = [-7, -8, -257] as const;
 /** In Firefox, Windows Hello refuses the `prf` extension unless it has an input (https://github.com/mozilla/fxa/pull/20786). */
@@ -97,7 +97,7 @@ async function ceremony<T>(
     if (name === 'InvalidStateError') return 'exists';
     if (name === 'SecurityError' && rpId !== location.hostname) return 'otherHost';
     // A web view inside another app refuses without a prompt (WebKit bug 250912).
-    const isAtOnce = name === 'NotAllowedError' && performance.now() - startMs < AT_ONCE_MS;
+    const isAtOnce = name === 'NotAllowedError' && performance.now() - startMs < INSTANT_REFUSAL_MS;
     if (isAtOnce && !(await capabilities()).thisDevice) return 'unavailable';
     return name === 'NotAllowedError' || name === 'AbortError' ? 'cancelled' : 'unavailable';
   }

@@ -18,7 +18,7 @@ const BUFFER_LOW_BYTES = 256 * 1024;
 /** How long to wait for the first candidate once gathering has started. In tests, 5 ms were always enough. */
 const GATHERING_START_MS = 250;
 
-const AGREED = { negotiated: true, id: 0 };
+const PRENEGOTIATED_CHANNEL = { negotiated: true, id: 0 };
 
 export const browserPeers: PeerConnectionPort = {
   // Browsers support TURN over UDP, TCP and TLS.
@@ -61,7 +61,10 @@ export function adaptConnection(
     },
     createChannel(label, channelEvents, sent) {
       const delivery = sent === 'once' ? { ordered: false, maxRetransmits: 0 } : {};
-      const channel = connection.createDataChannel(label, sent === 'agreed' ? AGREED : delivery);
+      const channel = connection.createDataChannel(
+        label,
+        sent === 'agreed' ? PRENEGOTIATED_CHANNEL : delivery,
+      );
       connectEvents(channel, channelEvents);
       return wrapChannel(connection, channel);
     },

@@ -12,7 +12,7 @@ const workers = () => navigator.serviceWorker as ServiceWorkerContainer | undefi
 
 /** Installs the service worker, or updates it if a newer build exists. */
 export async function installWorker(): Promise<void> {
-  nameLanguage();
+  sendLanguageToWorker();
   try {
     const registration = await workers()?.register(trustedWorkerUrl(SCRIPT));
     await registration?.update();
@@ -29,7 +29,7 @@ export function isCachedPage(): boolean {
 /** Calls `onOtherBuild` when a reload would show another build. Returns a function that stops watching. */
 export function watchBuild(onOtherBuild: () => void): () => void {
   const compare = async () => {
-    nameLanguage();
+    sendLanguageToWorker();
     const entry = await ask<string>({ type: 'entry' });
     if (entry !== undefined && entry !== pageBuild()) onOtherBuild();
   };
@@ -42,7 +42,7 @@ export function watchBuild(onOtherBuild: () => void): () => void {
  * Tells the service worker the wanted language. The displayed language may differ, because the page falls back to
  * English if the translation could not be loaded.
  */
-function nameLanguage(): void {
+function sendLanguageToWorker(): void {
   const message: LanguageInUse = { type: 'language', tag: wantedLanguage() };
   workers()?.controller?.postMessage(message);
 }

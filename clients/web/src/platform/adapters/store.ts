@@ -16,7 +16,7 @@ const OWNER = 'OWNER';
  * stale. Releases up to 0.3.0 write no byte, and change pools without updating their summaries. Release 0.4.0 writes 1,
  * and leaves the picture of the first screen in a summary when the person blocks somebody or is removed.
  */
-const OWNER_FORM = 2;
+const OWNER_ROW_VERSION = 2;
 const OWNER_ID_BYTES = 16;
 
 type Rows = Parameters<StorePort['write']>[0];
@@ -26,10 +26,10 @@ type Rows = Parameters<StorePort['write']>[0];
  * previous tab that has not noticed the change cannot write any more.
  */
 export async function openStoreAsOwner(database: Database, id: Uint8Array): Promise<StorePort> {
-  const owner = Uint8Array.of(...id, OWNER_FORM);
+  const owner = Uint8Array.of(...id, OWNER_ROW_VERSION);
   await database.run(async (open) => {
     const { store, done } = beginTransaction(open, 'readwrite');
-    const isEarlier = isEarlierOwner(await store.get(OWNER));
+    const isEarlier = isOwnerOfOlderRelease(await store.get(OWNER));
     const summaries = isEarlier && IDBKeyRange.bound(SUMMARY_ROWS, SUMMARY_ROWS + KEY_RANGE_END);
     await Promise.all([summaries && store.delete(summaries), store.put(owner, OWNER), done]);
   });
@@ -46,8 +46,8 @@ export async function openFullStore(
   id: Uint8Array,
 ): Promise<StorePort | undefined> {
   const former = await database.run((open) => open.get('rows', OWNER));
-  if (former === undefined || isEarlierOwner(former)) return undefined;
-  return storeOf(database, Uint8Array.of(...id, OWNER_FORM), former);
+  if (former === undefined || isOwnerOfOlderRelease(former)) return undefined;
+  return storeOf(database, Uint8Array.of(...id, OWNER_ROW_VERSION), former);
 }
 
 type ReadingRows = ReturnType<typeof beginTransaction<'readonly'>>['store'];
@@ -112,8 +112,10 @@ function storeOf(database: Database, owner: Uint8Array, former?: Uint8Array): St
   };
 }
 
-function isEarlierOwner(owner: Uint8Array | undefined): boolean {
-  return owner !== undefined && (owner.length === OWNER_ID_BYTES || owner.at(-1) !== OWNER_FORM);
+function isOwnerOfOlderRelease(owner: Uint8Array | undefined): boolean {
+  return (
+    owner !== undefined && (owner.length === OWNER_ID_BYTES || owner.at(-1) !== OWNER_ROW_VERSION)
+  );
 }
 
 /**
@@ -125,7 +127,7 @@ export function readSummary(database: Database, poolId: string): Promise<Uint8Ar
     const { store } = beginTransaction(open, 'readonly');
     const keys = [OWNER, LOCK_ROW, SUMMARY_ROWS + poolId];
     const [owner, lock, summary] = await Promise.all(keys.map((key) => store.get(key)));
-    return lock || isEarlierOwner(owner) ? undefined : summary;
+    return lock || isOwnerOfOlderRelease(owner) ? undefined : summary;
   });
 }
 

@@ -47,7 +47,7 @@ export function forgetOriginals(): Promise<void> {
  * Returns a function that asks for permission to read the originals whose file size is `size`, or undefined if none
  * needs permission. Call that function from a click handler.
  */
-export async function permissionQuestion(size: number) {
+export async function readPermissionPrompt(size: number) {
   const asked: Permissions[] = [];
   for (const original of (await storedOriginals.all()).values()) {
     const handle = original.handle as Permissions;

@@ -33,7 +33,7 @@ export const pageVisibility: NonNullable<Platform['visibility']> = {
 let isPreparing = false;
 
 /** Records whether the composer has files that the person has sent but the engine has not received yet. */
-export function notePreparing(hasFiles: boolean): void {
+export function setHasPreparingFiles(hasFiles: boolean): void {
   isPreparing = hasFiles;
 }
 

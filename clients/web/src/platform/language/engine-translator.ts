@@ -41,15 +41,15 @@ export function engineTranslator(
     .sort((a, b) => b.weight - a.weight);
   const byId = new Map(patterns.map((pattern) => [pattern.id, pattern]));
   const matched = (text: string) =>
-    text.length > TEXT_LENGTH_MAX ? undefined : sentences(patterns, text);
-  return (text) => identified(byId, text) ?? matched(text.english) ?? text.english;
+    text.length > TEXT_LENGTH_MAX ? undefined : translateSentences(patterns, text);
+  return (text) => translateByIds(byId, text) ?? matched(text.english) ?? text.english;
 }
 
 /**
  * Translates a text by its message ids. Returns undefined if the English messages of those ids differ from the text.
  * That happens when another version uses an id differently, or the page reuses an engine's code for its own error.
  */
-function identified(byId: ReadonlyMap<string, Pattern>, text: Text): string | undefined {
+function translateByIds(byId: ReadonlyMap<string, Pattern>, text: Text): string | undefined {
   const parts = text.wording.flatMap(({ id, values = {} }) => {
     const pattern = byId.get(id);
     return pattern === undefined ? [] : [{ pattern, values }];
@@ -82,25 +82,25 @@ function patternOfArgument(argument: string): string {
  * Translates a text that the engine has joined from several sentences, such as an error and its remedy. Returns
  * undefined unless every sentence is known.
  */
-function sentences(patterns: readonly Pattern[], text: string): string | undefined {
-  const whole = oneText(patterns, text);
+function translateSentences(patterns: readonly Pattern[], text: string): string | undefined {
+  const whole = translateByPattern(patterns, text);
   if (whole !== undefined) return whole;
   for (const { index } of text.matchAll(/(?<=\.) /g)) {
-    const first = oneText(patterns, text.slice(0, index));
+    const first = translateByPattern(patterns, text.slice(0, index));
     if (first === undefined) continue;
-    const rest = sentences(patterns, text.slice(index + 1));
+    const rest = translateSentences(patterns, text.slice(index + 1));
     return rest === undefined ? undefined : `${first} ${rest}`;
   }
   return undefined;
 }
 
-function oneText(patterns: readonly Pattern[], text: string): string | undefined {
+function translateByPattern(patterns: readonly Pattern[], text: string): string | undefined {
   for (const { english, say } of patterns) {
     const match = english.exec(text);
     if (match === null) continue;
     const values = Object.entries(match.groups ?? {}).map(([name, value]) => {
       if (NUMBERS.includes(name)) return [name, Number(value)];
-      return [name, NESTED.includes(name) ? (oneText(patterns, value) ?? value) : value];
+      return [name, NESTED.includes(name) ? (translateByPattern(patterns, value) ?? value) : value];
     });
     return say(Object.fromEntries(values));
   }

@@ -26,14 +26,14 @@ export class PlaceHistory {
   readonly #listeners = new Set<() => void>();
   #place: Place;
   /** The history changes that wait for this page's `history.back()` to finish. Undefined while none is in progress. */
-  #delayed: (() => void)[] | undefined;
+  #queuedChanges: (() => void)[] | undefined;
   #backTimer: ReturnType<typeof setTimeout> | undefined;
 
   constructor(window: BrowserWindow) {
     this.#window = window;
     this.#place = placeOf(window.location.hash);
     window.addEventListener('popstate', () => {
-      if (this.#delayed === undefined) this.#show(placeOf(window.location.hash));
+      if (this.#queuedChanges === undefined) this.#show(placeOf(window.location.hash));
       else this.#onBack();
     });
   }
@@ -48,7 +48,7 @@ export class PlaceHistory {
 
   /** True if Back would leave the app, or lead to a place that the app does not know. */
   get isFirstEntry(): boolean {
-    return this.#delayed === undefined && this.#state.from === undefined;
+    return this.#queuedChanges === undefined && this.#state.from === undefined;
   }
 
   /** Returns the message that was at the top of the screen when the person last viewed this history entry. */
@@ -81,7 +81,7 @@ export class PlaceHistory {
     this.#change(place, (hash) => {
       if (hash === this.#window.location.hash) return;
       if (this.#state.from !== hash) return this.#replace(hash, this.#state);
-      this.#delayed = [];
+      this.#queuedChanges = [];
       this.#backTimer = setTimeout(() => this.#onBack(), BACK_TIMEOUT_MS);
       this.#window.history.back();
     });
@@ -98,20 +98,20 @@ export class PlaceHistory {
 
   #change(place: Place, write: (hash: string) => void): void {
     const hash = hashOf(place);
-    this.#whenBack(() => write(hash));
+    this.#runOrQueue(() => write(hash));
     this.#show(placeOf(hash));
   }
 
-  #whenBack(write: () => void): void {
-    if (this.#delayed === undefined) write();
-    else this.#delayed.push(write);
+  #runOrQueue(write: () => void): void {
+    if (this.#queuedChanges === undefined) write();
+    else this.#queuedChanges.push(write);
   }
 
   #onBack(): void {
-    const delayed = this.#delayed ?? [];
-    this.#delayed = undefined;
+    const delayed = this.#queuedChanges ?? [];
+    this.#queuedChanges = undefined;
     clearTimeout(this.#backTimer);
-    for (const write of delayed) this.#whenBack(write);
+    for (const write of delayed) this.#runOrQueue(write);
   }
 
   #replace(hash: string, state: EntryState): void {

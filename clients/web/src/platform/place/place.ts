@@ -30,7 +30,7 @@ export const OWN_POOL = 'own';
  * The saved scroll position at the bottom of a conversation. It needs a value of its own, because without a saved
  * position the list would scroll to the earlier message that the URL may still name.
  */
-export const THE_END = 'end';
+export const CONVERSATION_END = 'end';
 
 const ADDRESS =
   /^#\/(?:(pools)(?:\/(\w{1,64})(?:\/messages\/([\w-]{1,200}))?(\/details)?)?)?\/?(?:\?dialog=([\w/-]{1,220}))?/;

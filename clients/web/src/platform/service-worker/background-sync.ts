@@ -10,13 +10,13 @@ import {
   UNSENT,
   type UnsentAnswer,
 } from './build.ts';
-import { showUnsent, withNotifications } from './notifications.ts';
+import { showUnsent, withNotificationsLock } from './notifications.ts';
 
 declare const self: ServiceWorkerGlobalScope & SenderScope;
 
 /** Chromium ends a sync event after three minutes. */
 const SENDING_MAX_MS = 150_000;
-const ASK_MS = 1_000;
+const POLL_MS = 1_000;
 /** A hidden page is considered frozen once this many polls about its unsent messages in a row got no answer. */
 const UNANSWERED_MAX = 5;
 
@@ -32,7 +32,7 @@ export function loadSender({ sender }: Build): void {
 export async function onSync(build: Build): Promise<void> {
   const result = await sendUnsent(build);
   const mayNotify = Notification.permission === 'granted';
-  if (mayNotify && result === 'sent') await withNotifications(closeReminder);
+  if (mayNotify && result === 'sent') await withNotificationsLock(closeReminder);
   else if (mayNotify) await showUnsent(self.registration);
   if (result === 'interrupted') throw new Error('the servers have not taken all that is unsent');
 }
@@ -73,7 +73,7 @@ async function askPage(): Promise<UnsentAnswer | undefined> {
     answer = data;
   };
   channel.postMessage(UNSENT);
-  await new Promise((resolve) => setTimeout(resolve, ASK_MS));
+  await new Promise((resolve) => setTimeout(resolve, POLL_MS));
   channel.close();
   return answer;
 }

@@ -16,7 +16,7 @@ export async function cacheBuild({ id, entry, files, translations }: Build): Pro
     throw new Error('the server has answered with the page of another build');
   }
   // The translation that the previous build cached is fetched too, because the next start may be offline.
-  const kept = await keptUrls();
+  const kept = await cachedUrls();
   // The pattern `language-TAG-` matches the file names that `plugins/messages.ts` generates.
   const inUse = Object.entries(translations).flatMap(([tag, path]) =>
     kept.some((url) => url.includes(`language-${tag}-`)) ? path : [],
@@ -26,7 +26,7 @@ export async function cacheBuild({ id, entry, files, translations }: Build): Pro
   await cache.put(PAGE, page);
 }
 
-async function keptUrls(): Promise<string[]> {
+async function cachedUrls(): Promise<string[]> {
   const names = (await caches.keys()).filter((name) => name.startsWith(CACHE));
   const requests = await Promise.all(names.map(async (name) => (await caches.open(name)).keys()));
   return requests.flat().map(({ url }) => url);

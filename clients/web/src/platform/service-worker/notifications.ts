@@ -98,11 +98,11 @@ export interface State extends Preferences {
    * The pushes whose records no page has processed yet. Undefined while the passkey lock is on, because the records
    * would be stored unencrypted.
    */
-  readonly pushed?: readonly KeptPush[] | undefined;
+  readonly pushed?: readonly StoredPush[] | undefined;
 }
 
 /** [PUSH-10] A stored push, whose records have not been verified. */
-export interface KeptPush {
+export interface StoredPush {
   /** The id is random. */
   readonly id: string;
   readonly pool: Id;
@@ -112,7 +112,7 @@ export interface KeptPush {
 }
 
 /** Returns the state with a push added to the unread count, and with the push's records stored if that is allowed. */
-export function withPush(state: State, count: number, push: KeptPush): State {
+export function withPush(state: State, count: number, push: StoredPush): State {
   const { unread, pushed } = state;
   const isKept = pushed !== undefined && push.records.length > 0;
   return {
@@ -221,7 +221,7 @@ export async function showUpdate(
   // closed.
   const replaces = 'renotify' in Notification.prototype;
   const tag = replaces ? groupOf(data) : `${groupOf(data)}/${data.entryId}`;
-  await withNotifications(async () => {
+  await withNotificationsLock(async () => {
     const shown = (await worker.getNotifications()).filter(
       (it) => groupOf(it.data) === groupOf(data),
     );
@@ -254,7 +254,7 @@ export async function showUpdate(
  * that appears while notifications are being listed. The wait for the lock is short, because a phone may have suspended
  * the lock's holder.
  */
-export async function withNotifications(run: () => Promise<void>): Promise<void> {
+export async function withNotificationsLock(run: () => Promise<void>): Promise<void> {
   const signal = AbortSignal.timeout(NOTIFICATIONS_LOCK_WAIT_MS);
   await navigator.locks.request(NOTIFICATIONS_DATABASE, { signal }, run).catch(run);
 }
@@ -284,7 +284,7 @@ export function changeState(
 export const OPENED_ROW = 'opened';
 
 /** The target of the notification that was clicked last. The target is stored until a page shows it. */
-export interface OpenedPlace {
+export interface ClickedTarget {
   readonly path: string;
   readonly timeMs: number;
 }

@@ -14,8 +14,8 @@ import {
   titleOf,
   withPush,
 } from './notifications.ts';
-import { callNow, withPushedRing } from './pushed-call.ts';
-import { hasRevision, removeSummary } from './pushed-revisions.ts';
+import { currentCallState, withPushedRing } from './pushed-call.ts';
+import { hasEditOrDeletion, removeSummary } from './pushed-revisions.ts';
 import { openPlace } from './windows.ts';
 
 /**
@@ -36,7 +36,7 @@ export function handlePush(
   });
   worker.addEventListener('notificationclick', (event) => {
     event.notification.close();
-    const chosen = onChosen(worker, event.notification.data ?? {}, event.action);
+    const chosen = onNotificationClick(worker, event.notification.data ?? {}, event.action);
     event.waitUntil(event.action === 'decline' ? chosen.then(sendUnsent) : chosen);
   });
 }
@@ -45,7 +45,7 @@ export function handlePush(
  * Handles a click on a notification. The answer to a call is stored for whichever page or worker runs the engine.
  * Declining a call opens no page.
  */
-async function onChosen(
+async function onNotificationClick(
   worker: ServiceWorkerGlobalScope,
   { poolId, entryId }: About,
   answer: string,
@@ -67,14 +67,14 @@ async function show(worker: ServiceWorkerGlobalScope, bytes: Uint8Array): Promis
   const state = await inTime(counted);
   // An edit or deletion makes the pool's stored summary stale. It is removed first, because the person may tap the
   // notification at once. With the passkey lock on, `pushed` is undefined and no screen is stored.
-  if (state?.pushed && hasRevision(records)) await inTime(removeSummary(push.pool));
+  if (state?.pushed && hasEditOrDeletion(records)) await inTime(removeSummary(push.pool));
   const about = message ? { ...targetOf(message, state), timeMs: Date.now() } : {};
   if (state !== undefined) setBadge(state.unread);
   if (subject?.is === 'test') {
     await showUpdate(worker.registration, {}, { body: state?.subjects?.test?.[0] ?? '' });
     return void (await tellPages(worker, TEST_PUSHED));
   }
-  const callState = call && callNow(call, Date.now(), state?.clockAheadMs);
+  const callState = call && currentCallState(call, Date.now(), state?.clockAheadMs);
   const hasRungOften =
     callState === 'ringing' && !(await countRing(`${message?.pool}/${message?.author}`));
   // No sound is needed if a page has the focus. Such a page still gets a push when the message reached it through other

@@ -10,7 +10,7 @@ export type PushedRings = Readonly<Record<string, readonly number[]>>;
  * [RING-4] Returns the call's current state. A push service keeps a push for a day, so the call may be over when the
  * push arrives.
  */
-export function callNow({ state, until }: PushedCall, nowMs: number, clockAheadMs = 0) {
+export function currentCallState({ state, until }: PushedCall, nowMs: number, clockAheadMs = 0) {
   return state === 'ringing' && nowMs - clockAheadMs >= until ? 'missed' : state;
 }
 

@@ -9,7 +9,7 @@ import { openDatabase } from '../adapters/database.ts';
  * Returns true if a record deletes or edits a message. The records are not verified, because a forged record only makes
  * the next start go without the stored screen.
  */
-export function hasRevision(records: readonly WireRecord[]): boolean {
+export function hasEditOrDeletion(records: readonly WireRecord[]): boolean {
   return records.some(({ record }) => {
     const decoded = decodeAnyRecord(record);
     return decoded.ok && ['retract', 'edit'].includes(decoded.value.header.kind);

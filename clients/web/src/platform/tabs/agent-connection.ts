@@ -12,7 +12,7 @@ import {
 import { logged } from '../log.ts';
 
 /** The window's credentials are in sessionStorage, which is private to one tab and one port, and survives a reload. */
-const ADMISSION = 'rockpool-window';
+const CREDENTIALS_KEY = 'rockpool-window';
 const TOKEN = /^[0-9a-f]{64}$/;
 
 export interface Admission {
@@ -32,13 +32,13 @@ export interface AgentConnection {
 }
 
 /** Takes the token out of the URL or, after a reload, returns the stored key. Returns undefined if there is neither. */
-export function firstAdmission(): Admission | undefined {
+export function initialCredentials(): Admission | undefined {
   if (location.hash.startsWith(TOKEN_FRAGMENT)) {
     const key = location.hash.slice(TOKEN_FRAGMENT.length);
     history.replaceState(null, '', '/');
     if (TOKEN.test(key)) return { key };
   }
-  return JSON.parse(sessionStorage.getItem(ADMISSION) ?? 'null') ?? undefined;
+  return JSON.parse(sessionStorage.getItem(CREDENTIALS_KEY) ?? 'null') ?? undefined;
 }
 
 /** Resolves to undefined if the agent does not answer or refuses the connection. Browsers do not distinguish these two cases. */
@@ -66,7 +66,10 @@ export async function connectToAgent(
     client.close();
     return undefined;
   }
-  sessionStorage.setItem(ADMISSION, JSON.stringify({ key: welcome.key, proof: welcome.proof }));
+  sessionStorage.setItem(
+    CREDENTIALS_KEY,
+    JSON.stringify({ key: welcome.key, proof: welcome.proof }),
+  );
   return { client, welcome, closed };
 }
 

@@ -61,7 +61,7 @@ export class TabRockpool<Used extends Backend> {
       if (ACTIONS[name] === 'here') await this.#takeOver();
       const { sendId, once } = Object(args.at(-1)) as SendOptions & { readonly once?: boolean };
       const isRepeatable = sendId || once || ACTIONS[name] === 'idempotent';
-      return await (isRepeatable ? this.#send(name, args) : this.#call(name, args));
+      return await (isRepeatable ? this.#callWithRetry(name, args) : this.#call(name, args));
     } catch (cause) {
       log.warn('An action did not reach the engine.', cause);
       return ACTIONS[name] === 'sent' ? undefined : this.#options.failure();
@@ -72,12 +72,12 @@ export class TabRockpool<Used extends Backend> {
    * Repeats the action if the engine moves to another tab before answering. A message with a `sendId` or `once` is
    * still stored only once.
    */
-  async #send(name: ActionName, args: readonly unknown[]): Promise<unknown> {
+  async #callWithRetry(name: ActionName, args: readonly unknown[]): Promise<unknown> {
     const backend = await this.ready();
     const sent = (await this.#call(name, args).catch(
       this.#options.failure,
     )) as ActionResult<unknown>;
-    return sent.ok || backend === this.#backend ? sent : this.#send(name, args);
+    return sent.ok || backend === this.#backend ? sent : this.#callWithRetry(name, args);
   }
 
   /** Resolves to the backend, and waits for it if the engine is moving to another tab. */

@@ -10,22 +10,22 @@ import { ClientTab, EngineTab, type SharedEngine } from './tab-links.ts';
 import { TabRockpool } from './tab-rockpool.ts';
 
 /** A visible client tab checks at this interval whether the engine's tab still answers. */
-const ASK_MS = 250;
+const PING_MS = 250;
 /**
  * A client tab takes over the engine after this many unanswered pings. Pings are counted instead of time, so that a
  * client whose own thread was blocked does not mistake that for a frozen engine.
  */
-const UNANSWERED_MAX = 4;
+const MISSED_PINGS_INITIAL_LIMIT = 4;
 /**
  * Each time a tab loses the engine, it doubles the number of unanswered pings that it tolerates, up to this maximum.
  * Otherwise two busy tabs would keep taking the engine from each other.
  */
-const UNANSWERED_MAX_AT_MOST = 64;
+const MISSED_PINGS_HIGHEST_LIMIT = 64;
 /**
  * With the passkey lock on, only one tab can be used. The others wait for this many unanswered pings, which is longer
  * than a reload takes, so that a reloading tab gets the engine back.
  */
-const UNANSWERED_IN_RELOAD = 12;
+const MISSED_PINGS_DURING_RELOAD = 12;
 
 export interface TabEngine extends SharedEngine {
   stop(): Promise<void>;
@@ -74,8 +74,8 @@ export class Tab<Engine extends TabEngine> {
   #term: Term<Engine> | undefined;
   /** This controller is set while this tab is queued for the lock, and cancels the request. */
   #waiting: AbortController | undefined;
-  #unanswered = 0;
-  #unansweredMax = UNANSWERED_MAX;
+  #missedPings = 0;
+  #missedPingsLimit = MISSED_PINGS_INITIAL_LIMIT;
   #hasMetNewerBuild = false;
   #isClosed = false;
 
@@ -89,7 +89,7 @@ export class Tab<Engine extends TabEngine> {
     this.#channel.onmessage = ({ data }) => this.#receive(data);
     this.#startWatching();
     if (options.takesOver) this.takeOver().catch(logged('This tab did not take the engine over.'));
-    this.#waitInLine();
+    this.#queueForLock();
     this.#post({ type: 'ask' });
   }
 
@@ -111,7 +111,7 @@ export class Tab<Engine extends TabEngine> {
   takeOver(): Promise<Engine> {
     if (this.#term !== undefined) return this.#term.started.promise;
     const term = this.#newTerm();
-    this.#leaveLine();
+    this.#leaveLockQueue();
     this.#request({ steal: true }, () => term);
     return term.started.promise;
   }
@@ -127,12 +127,12 @@ export class Tab<Engine extends TabEngine> {
   close(): void {
     this.#isClosed = true;
     clearInterval(this.#timer);
-    this.#leaveLine();
+    this.#leaveLockQueue();
     this.#channel.close();
     this.#endTerm();
   }
 
-  #waitInLine(): void {
+  #queueForLock(): void {
     if (this.#waiting !== undefined || this.#term !== undefined) return;
     const waiting = new AbortController();
     this.#waiting = waiting;
@@ -143,7 +143,7 @@ export class Tab<Engine extends TabEngine> {
     });
   }
 
-  #leaveLine(): void {
+  #leaveLockQueue(): void {
     this.#waiting?.abort();
     this.#waiting = undefined;
   }
@@ -170,10 +170,10 @@ export class Tab<Engine extends TabEngine> {
     // The request rejects when this tab stops waiting for the lock, and when another tab steals the lock.
     this.#options.locks.request(ENGINE_LOCK, how, hold).catch(() => {
       if (term === undefined || term !== this.#term) return;
-      this.#unansweredMax = Math.min(2 * this.#unansweredMax, UNANSWERED_MAX_AT_MOST);
+      this.#missedPingsLimit = Math.min(2 * this.#missedPingsLimit, MISSED_PINGS_HIGHEST_LIMIT);
       this.#endTerm();
       this.#startWatching();
-      this.#waitInLine();
+      this.#queueForLock();
       this.#post({ type: 'ask' });
     });
   }
@@ -196,7 +196,7 @@ export class Tab<Engine extends TabEngine> {
   #endTerm(): void {
     const term = this.#term;
     this.#term = undefined;
-    this.#unanswered = 0;
+    this.#missedPings = 0;
     this.#use(undefined);
     term?.started.reject(new Error('this tab does not run the engine any more'));
     term?.ended.resolve();
@@ -223,14 +223,14 @@ export class Tab<Engine extends TabEngine> {
 
   #follow(engineTab: Announcement): void {
     const { build, loadedMs, locks } = this.#options;
-    this.#unanswered = 0;
+    this.#missedPings = 0;
     if (engineTab.state === 'alone') {
-      this.#leaveLine();
+      this.#leaveLockQueue();
       this.#use(undefined);
       this.#setState({ kind: 'elsewhere' });
       return;
     }
-    this.#waitInLine();
+    this.#queueForLock();
     if (engineTab.build !== build && engineTab.loadedMs < loadedMs) {
       this.takeOver().catch(logged('This tab did not take the engine over.'));
       return;
@@ -238,7 +238,7 @@ export class Tab<Engine extends TabEngine> {
     this.#hasMetNewerBuild ||= engineTab.build !== build;
     // An outdated tab delays taking over as long as possible. The newer build may only be slow to start, and a takeover
     // would put this page into the state `outdated`, which loses its attached files.
-    if (this.#hasMetNewerBuild) this.#unansweredMax = UNANSWERED_MAX_AT_MOST;
+    if (this.#hasMetNewerBuild) this.#missedPingsLimit = MISSED_PINGS_HIGHEST_LIMIT;
     if (engineTab.protocol !== TAB_PROTOCOL) return void this.#end({ kind: 'outdated' });
     const client = this.#backend;
     if (client instanceof ClientTab && client.term === engineTab.term && client.check()) return;
@@ -249,19 +249,19 @@ export class Tab<Engine extends TabEngine> {
   }
 
   #startWatching(): void {
-    this.#timer = setInterval(() => this.#watchEngineTab(), ASK_MS);
+    this.#timer = setInterval(() => this.#watchEngineTab(), PING_MS);
   }
 
   /** Checks that the engine's tab still answers, because phones suspend hidden tabs, which then keep the lock. */
   #watchEngineTab(): void {
     if (!this.#options.isVisible()) {
-      this.#unanswered = 0;
+      this.#missedPings = 0;
       return;
     }
     const isElsewhere = this.#state.kind === 'elsewhere';
-    const unanswered = this.#unanswered++;
-    if (isElsewhere && unanswered >= UNANSWERED_IN_RELOAD) this.#waitInLine();
-    if (!isElsewhere && unanswered >= this.#unansweredMax)
+    const unanswered = this.#missedPings++;
+    if (isElsewhere && unanswered >= MISSED_PINGS_DURING_RELOAD) this.#queueForLock();
+    if (!isElsewhere && unanswered >= this.#missedPingsLimit)
       this.takeOver().catch(logged('This tab did not take the engine over.'));
     else this.#post({ type: 'ask' });
   }

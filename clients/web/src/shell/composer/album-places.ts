@@ -7,7 +7,7 @@ import { described, isPicture } from '../pictures/preview-kind.ts';
 import type { Attachment } from './offer-attachment.ts';
 
 /** Returns the files in sending order: first the photos and videos as albums, then the other files. */
-export function albumPlaces(
+export function groupIntoAlbums(
   files: readonly Attachment[],
 ): readonly { readonly file: Attachment; readonly album?: AlbumPlace }[] {
   const pictures = files.filter((file) => file instanceof File && isPicture(described(file)));

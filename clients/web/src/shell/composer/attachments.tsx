@@ -7,7 +7,7 @@ import { ChoiceMenu } from '../../ui/choice-menu.tsx';
 import { useObservable } from '../../ui/observable.ts';
 import { useShownImage } from '../../ui/shown-images.ts';
 import { bytesInWords } from '../../ui/words.ts';
-import { leavingButton } from '../focus.ts';
+import { thenFocusConversation } from '../focus.ts';
 import { LocationChoice } from '../location/location-notices.tsx';
 import { described, isPhoto, previewKind } from '../pictures/preview-kind.ts';
 import type { ChosenFolder } from './chosen-folder.ts';
@@ -46,7 +46,7 @@ export function Attachments({
             <IconButton
               label={t('removeNamed', { name: file.name })}
               icon={<X />}
-              onClick={leavingButton(() => draft.detach(file))}
+              onClick={thenFocusConversation(() => draft.detach(file))}
             />
           </li>
         ))}
@@ -106,7 +106,7 @@ function AttachedFolder(props: { readonly folder: ChosenFolder; readonly onRemov
       <IconButton
         label={t('removeNamed', { name })}
         icon={<X />}
-        onClick={leavingButton(props.onRemove)}
+        onClick={thenFocusConversation(props.onRemove)}
       />
     </li>
   );

@@ -15,7 +15,7 @@ import { unansweredWhisper } from './unanswered-whisper.ts';
 export type Way = 'field' | 'apart' | 'public';
 
 /** A recent whisper to the person, to which their next message may be meant as a reply. */
-export interface OpenWhisper {
+export interface RecentWhisper {
   readonly id: Id;
   readonly author: MemberView;
 }
@@ -34,18 +34,18 @@ export type AudienceQuestion = { cancel(): void; readonly pool: PoolView } & (
 
 export const audienceQuestion = new Observable<AudienceQuestion | undefined>(undefined);
 /** The received whispers that cause no further warning, because the person has chosen to write to everybody anyway. */
-export const settledWhispers = new Observable<readonly Id[]>([]);
+export const dismissedWhispers = new Observable<readonly Id[]>([]);
 
-export function settleWhisper({ id }: OpenWhisper): void {
-  settledWhispers.set([...settledWhispers.get(), id]);
+export function dismissWhisperWarning({ id }: RecentWhisper): void {
+  dismissedWhispers.set([...dismissedWhispers.get(), id]);
 }
 
 /** Returns the recent whisper, if any, that the person might be about to answer in front of everybody by mistake. */
-export function openWhisper(pool: PoolView, draft: Draft, way: Way): OpenWhisper | undefined {
+export function openWhisper(pool: PoolView, draft: Draft, way: Way): RecentWhisper | undefined {
   // A person who is whispering, or replying to a message of the pool, has already chosen the audience.
   if (draft.whisperTo !== undefined || (way === 'field' && draft.replyTo)) return undefined;
   const whisper = unansweredWhisper(pool);
-  if (whisper === undefined || settledWhispers.get().includes(whisper.id)) return undefined;
+  if (whisper === undefined || dismissedWhispers.get().includes(whisper.id)) return undefined;
   const author = whisperPartners(pool).find(({ userId }) => userId === whisper.author.userId);
   return author && { id: whisper.id, author };
 }
@@ -111,7 +111,7 @@ export function withAudience(sending: Sending, send: (to: Audience) => void, onC
   audienceQuestion.set({
     ...{ kind: 'unanswered', pool, author, way, cancel },
     sendToAll: answer(() => {
-      settleWhisper(whisper);
+      dismissWhisperWarning(whisper);
       send(audienceOf(sending));
     }),
     whisperBack: way === 'public' ? undefined : changeDraft(whisperBack),

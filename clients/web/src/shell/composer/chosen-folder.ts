@@ -31,7 +31,7 @@ class Unreadable extends Error {
 /** Lists a folder by calling `add` for each entry. `add` throws to stop the listing. */
 export type List = (add: (found: Found) => void) => Promise<void>;
 
-const TELL_MS = 100;
+const NOTIFY_INTERVAL_MS = 100;
 
 export class ChosenFolder {
   readonly key = crypto.randomUUID();
@@ -49,7 +49,7 @@ export class ChosenFolder {
   readonly #found: Found[] = [];
   readonly #listed: Promise<void>;
   readonly #listeners = new Set<() => void>();
-  #toldMs = 0;
+  #notifiedMs = 0;
   #isCancelled = false;
 
   constructor(name: string, list: List, loose?: readonly File[]) {
@@ -63,7 +63,7 @@ export class ChosenFolder {
       })
       .then(() => {
         this.isListed = true;
-        this.#tell();
+        this.#notify();
       });
   }
 
@@ -129,11 +129,11 @@ export class ChosenFolder {
     this.#found.push(found);
     this.files += found.file ? 1 : 0;
     this.size += found.file?.size ?? 0;
-    if (Date.now() - this.#toldMs >= TELL_MS) this.#tell();
+    if (Date.now() - this.#notifiedMs >= NOTIFY_INTERVAL_MS) this.#notify();
   }
 
-  #tell(): void {
-    this.#toldMs = Date.now();
+  #notify(): void {
+    this.#notifiedMs = Date.now();
     this.changes++;
     for (const listener of this.#listeners) listener();
   }

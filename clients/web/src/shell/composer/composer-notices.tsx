@@ -24,7 +24,7 @@ interface NoteProps {
 }
 
 /** Applies `change` and then focuses the message field, because the change removes the button that was pressed. */
-export function thenWrite(change: () => void): void {
+export function changeAndFocusField(change: () => void): void {
   flushSync(change);
   focusFirstOf(MESSAGE_FIELD, '.composer-closed button', '.composer fieldset button:last-child');
 }
@@ -39,7 +39,11 @@ function Note(props: {
     <div className="composer-note small">
       {props.icon}
       <p className="composer-note-line">{props.children}</p>
-      <IconButton label={props.cancel} icon={<X />} onClick={() => thenWrite(props.onCancel)} />
+      <IconButton
+        label={props.cancel}
+        icon={<X />}
+        onClick={() => changeAndFocusField(props.onCancel)}
+      />
     </div>
   );
 }
@@ -90,7 +94,7 @@ export function WhisperNotice({ pool, draft }: NoteProps) {
           ? t('whisper.gone')
           : rich(t, 'whisper.to', { name: <PersonName person={member} /> })}
       </p>
-      <Button variant="quiet" onClick={() => thenWrite(draft.to(undefined).open)}>
+      <Button variant="quiet" onClick={() => changeAndFocusField(draft.to(undefined).open)}>
         {t('whisper.stop')}
       </Button>
     </div>
@@ -144,7 +148,7 @@ export function WhisperPopup(
             key={member.userId}
             type="button"
             onClick={() =>
-              thenWrite(() => {
+              changeAndFocusField(() => {
                 onClose();
                 draft.whisper(member.userId);
               })

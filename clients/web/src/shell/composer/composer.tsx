@@ -21,23 +21,23 @@ import { isTouchScreen } from '../../ui/touch.ts';
 import { focusFirstOf, isFocusLost } from '../focus.ts';
 import { EmojiGrid } from '../message/emoji-grid.tsx';
 import { mayWrite } from '../rights.ts';
-import { drawAll, useSlots } from '../slots.ts';
+import { renderSlot, useSlots } from '../slots.ts';
 import { AddMenu, CameraButton } from './add-menu.tsx';
 import { Attachments } from './attachments.tsx';
 import {
+  changeAndFocusField,
   EditNotice,
   OnlyOwnersWrite,
   ReplyNotice,
-  thenWrite,
   WhisperNotice,
 } from './composer-notices.tsx';
 import type { Draft } from './draft.ts';
-import { isConfirmingWord, isSendKey, NOT_IN_BROWSER_FILES } from './message-field.ts';
+import { AUTOCOMPLETE_OFF, isImeComposing, isSendKey } from './message-field.ts';
 import type { Outbox } from './outbox.ts';
 import { OutgoingList } from './outgoing-list.tsx';
 import { t } from './texts.ts';
 import { pastedFiles, type Transferred } from './transferred-files.ts';
-import { useTyped } from './use-drafts.ts';
+import { useLatestDraft } from './use-drafts.ts';
 import { type Sending, sendOrphanedRecording, useSending } from './use-sending.ts';
 import { useTagList } from './use-tag-list.tsx';
 import { WhisperGuardNotice } from './whisper-guard.tsx';
@@ -51,7 +51,7 @@ interface FieldProps {
 
 export function Composer(props: FieldProps & { readonly outbox: Outbox }) {
   const { pool, outbox } = props;
-  const draft = useTyped(props.draft);
+  const draft = useLatestDraft(props.draft);
   const sending = useSending(pool, draft, outbox);
   const outgoing = outbox.items.filter(({ poolId }) => poolId === pool.id);
   const hasField = mayWrite(pool) || draft.whisperTo !== undefined;
@@ -76,7 +76,7 @@ export function Composer(props: FieldProps & { readonly outbox: Outbox }) {
         <div className="composer-too-long">
           <Caution>{t('tooLong')}</Caution>
           {!draft.edit && (
-            <Button onClick={() => thenWrite(draft.attachText)}>{t('sendAsFile')}</Button>
+            <Button onClick={() => changeAndFocusField(draft.attachText)}>{t('sendAsFile')}</Button>
           )}
         </div>
       )}
@@ -128,7 +128,7 @@ function Box(props: FieldProps & { readonly sending: Sending; readonly outbox: O
         {!isTouchScreen() && (
           <EmojiButton field={field} disabled={sending.isPaused} onWrite={sending.write} />
         )}
-        {drawAll(composerButtons, { pool, draft, outbox, disabled })}
+        {renderSlot(composerButtons, { pool, draft, outbox, disabled })}
         <span className="composer-send">
           <IconButton
             label={draft.edit ? t('saveEdit') : isWhisper ? t('sendWhisper') : t('send')}
@@ -194,7 +194,7 @@ function Field(
   useLayoutEffect(() => fitHeight(field.current));
 
   const onKeyDown = (event: KeyboardEvent) => {
-    if (isConfirmingWord(event) || tags.takesKey(event)) return;
+    if (isImeComposing(event) || tags.takesKey(event)) return;
     const { key, altKey, shiftKey } = event;
     const hasControl = event.ctrlKey || event.metaKey;
     const editsLast = key === 'ArrowUp' && !(altKey || shiftKey || hasControl) && text === '';
@@ -218,7 +218,7 @@ function Field(
         // The key gives each audience a new field, so that Undo cannot bring a whisper into the field for everybody.
         key={draft.whisperTo}
         {...tags.fieldProps}
-        autoComplete={NOT_IN_BROWSER_FILES}
+        autoComplete={AUTOCOMPLETE_OFF}
         ref={attach}
         aria-label={t('message')}
         aria-describedby={props.describedBy}
@@ -259,7 +259,7 @@ function EmojiButton(props: {
     if (field === null) return;
     const { value, selectionStart, selectionEnd } = field;
     const upToCaret = value.slice(0, selectionStart) + emoji;
-    thenWrite(() => {
+    changeAndFocusField(() => {
       setBeside(undefined);
       props.onWrite(upToCaret + value.slice(selectionEnd));
     });

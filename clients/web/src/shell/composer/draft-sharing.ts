@@ -52,7 +52,7 @@ export class DraftSharing {
    * engine's draft fills the field.
    */
   onDropped(poolId: Id): void {
-    this.#agree(poolId, '');
+    this.#storeBase(poolId, '');
     this.#stateOf(poolId).isCompared = false;
   }
 
@@ -61,7 +61,7 @@ export class DraftSharing {
     const state = this.#stateOf(poolId);
     if (shared !== state.shared) state.isCompared = false;
     state.shared = shared;
-    this.#compare(poolId);
+    this.#reconcile(poolId);
   }
 
   /** Ends all delays at once. Call this when the person leaves the message field. */
@@ -71,7 +71,7 @@ export class DraftSharing {
       wait?.cancel();
       state.wait = undefined;
       if (wait?.thenShares) void this.#share(poolId);
-      else if (wait !== undefined) this.#compare(poolId);
+      else if (wait !== undefined) this.#reconcile(poolId);
     }
   }
 
@@ -81,7 +81,7 @@ export class DraftSharing {
     const cancel = this.#deps.clock.after(ms, () => {
       state.wait = undefined;
       if (thenShares) this.#shareAndWait(poolId);
-      else this.#compare(poolId);
+      else this.#reconcile(poolId);
     });
     state.wait = { cancel, thenShares };
   }
@@ -101,10 +101,10 @@ export class DraftSharing {
     const text = this.#deps.textOf(poolId);
     if (!(await this.#deps.share(poolId, text)) || edits < state.sharedEdits) return;
     state.sharedEdits = edits;
-    this.#agree(poolId, cleanLines(text));
+    this.#storeBase(poolId, cleanLines(text));
   }
 
-  #compare(poolId: Id): void {
+  #reconcile(poolId: Id): void {
     const state = this.#stateOf(poolId);
     if (state.isCompared || state.wait !== undefined || state.edits > state.sharedEdits) return;
     state.isCompared = true;
@@ -117,10 +117,10 @@ export class DraftSharing {
       }
       this.#deps.replaceText(poolId, state.shared);
     }
-    this.#agree(poolId, state.shared);
+    this.#storeBase(poolId, state.shared);
   }
 
-  #agree(poolId: Id, draft: string): void {
+  #storeBase(poolId: Id, draft: string): void {
     const { storage } = this.#deps;
     const key = this.#keyOf(poolId);
     if (draft === (storage.getItem(key) ?? '')) return;

@@ -81,9 +81,9 @@ export class Drafts {
    * The member to whom this tab whispers, by the pool's storage key. The map is in memory, so that another tab cannot
    * change the recipient while the person types.
    */
-  readonly #partners = new Map<string, Id>();
+  readonly #whisperRecipients = new Map<string, Id>();
   /** The draft texts that were already stored when this page loaded, by storage key. */
-  readonly #left = new Map<string, string>();
+  readonly #textsAtLoad = new Map<string, string>();
   readonly #entriesOf: (poolId: Id) => readonly Entry[];
 
   constructor(storage: PageStorage, entriesOf: (poolId: Id) => readonly Entry[] = () => []) {
@@ -91,7 +91,7 @@ export class Drafts {
     this.#entriesOf = entriesOf;
     for (const stored of keysIn(storage)) {
       const key = /^(rockpool-draft\/.*)\/after$/.exec(stored)?.[1];
-      if (key !== undefined) this.#left.set(key, this.#read(key));
+      if (key !== undefined) this.#textsAtLoad.set(key, this.#read(key));
     }
   }
 
@@ -100,11 +100,11 @@ export class Drafts {
    * because whispers are loaded later than other messages.
    */
   dropSent(userId: Id, onDropped: (poolId: Id, whisperTo: Id | undefined) => void): void {
-    for (const [key, left] of this.#left) {
+    for (const [key, left] of this.#textsAtLoad) {
       const [, user, poolId = '', , whisperTo] = key.split('/');
       if (user !== userId) continue;
       const draft = this.of(userId, poolId, () => {}).to(whisperTo);
-      if (draft.text !== left || draft.afterMs === undefined) this.#left.delete(key);
+      if (draft.text !== left || draft.afterMs === undefined) this.#textsAtLoad.delete(key);
       else if (
         sentSince(this.#entriesOf(poolId), draft.afterMs, whisperTo).some((it) =>
           it.startsWith(cleanLines(left).trimEnd()),
@@ -131,8 +131,9 @@ export class Drafts {
    */
   of(userId: Id, poolId: Id, onChange: OnChange): Draft {
     const poolKey = `rockpool-draft/${userId}/${poolId}`;
-    const partner = this.#partners.get(poolKey) ?? (this.#read(`${poolKey}/open`) || undefined);
-    if (partner !== undefined) this.#partners.set(poolKey, partner);
+    const partner =
+      this.#whisperRecipients.get(poolKey) ?? (this.#read(`${poolKey}/open`) || undefined);
+    if (partner !== undefined) this.#whisperRecipients.set(poolKey, partner);
     return this.#draft(poolKey, partner, onChange);
   }
 
@@ -147,8 +148,8 @@ export class Drafts {
       this.#unstored,
       this.#attached,
       this.#recordings,
-      this.#partners,
-      this.#left,
+      this.#whisperRecipients,
+      this.#textsAtLoad,
     ])
       for (const key of [...held.keys()].filter(isLeft)) held.delete(key);
   }
@@ -169,7 +170,7 @@ export class Drafts {
       if (newText === '') this.#store(`${key}/tagged`, '');
       this.#attached.set(key, newAttached);
       // Store the whisper's recipient again, so that a reload restores it even if another tab has cleared it.
-      if (whisperTo && whisperTo === this.#partners.get(poolKey))
+      if (whisperTo && whisperTo === this.#whisperRecipients.get(poolKey))
         this.#store(`${poolKey}/open`, whisperTo);
       onChange(newText !== text && whisperTo === undefined);
     };
@@ -214,8 +215,8 @@ export class Drafts {
       to: (other) => this.#draft(poolKey, other, onChange),
       open: () => {
         this.#store(`${poolKey}/edit`, '');
-        if (whisperTo === undefined) this.#partners.delete(poolKey);
-        else this.#partners.set(poolKey, whisperTo);
+        if (whisperTo === undefined) this.#whisperRecipients.delete(poolKey);
+        else this.#whisperRecipients.set(poolKey, whisperTo);
         set(`${poolKey}/open`, whisperTo);
       },
       whisper: (userId) => {

@@ -4,7 +4,7 @@ import { SendHorizontal } from 'lucide-react';
 import { IconButton } from '../../ui/button.tsx';
 import { useObservable } from '../../ui/observable.ts';
 import { type EarlyText, earlyTexts } from './early-texts.ts';
-import { isSendKey, NOT_IN_BROWSER_FILES } from './message-field.ts';
+import { AUTOCOMPLETE_OFF, isSendKey } from './message-field.ts';
 
 export interface EarlyLabels {
   readonly field: string;
@@ -49,7 +49,7 @@ export function EarlyField(props: Omit<EarlyText, 'text'> & { readonly labels: E
           <span className="icon-button" />
           <textarea
             aria-label={labels.field}
-            autoComplete={NOT_IN_BROWSER_FILES}
+            autoComplete={AUTOCOMPLETE_OFF}
             dir="auto"
             rows={1}
             value={text}

@@ -3,7 +3,7 @@
 
 import type { Id } from '@rockpool/client-core';
 import { Observable } from '../../ui/observable.ts';
-import { PAGE_ID, takePlaceOf } from './ended-pages.ts';
+import { acquirePageLock, PAGE_ID } from './ended-pages.ts';
 import { PageList } from './unsent-texts.ts';
 
 /** This type is stored as JSON. */
@@ -33,7 +33,7 @@ let notes: PageList<EarlyText> | undefined;
 export function storeEarlyTexts(): PageList<EarlyText> {
   if (notes !== undefined) return notes;
   notes = new PageList('rockpool-early/', PAGE_ID);
-  void takePlaceOf(PAGE_ID);
+  void acquirePageLock(PAGE_ID);
   const store = () => notes?.store(earlyTexts.get());
   earlyTexts.subscribe(store);
   store();

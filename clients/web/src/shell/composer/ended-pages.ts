@@ -11,7 +11,7 @@ const taken = new Map<string, Promise<void>>();
  * Resolves once this page has the Web Lock of page `pageId`, which means that the other page has closed and no third
  * page has taken over. This page keeps the lock until it closes.
  */
-export function takePlaceOf(pageId: string): Promise<void> {
+export function acquirePageLock(pageId: string): Promise<void> {
   const held =
     taken.get(pageId) ??
     new Promise<void>((resolve) => {

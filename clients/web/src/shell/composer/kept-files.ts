@@ -45,7 +45,7 @@ export interface KeptFile {
 }
 
 /** A file's metadata, which is stored as JSON. */
-interface Note extends Omit<KeptFile, 'poolId' | 'key' | 'file'> {
+interface FileMetadata extends Omit<KeptFile, 'poolId' | 'key' | 'file'> {
   readonly v: 1;
   readonly pageId: string;
   readonly name: string;
@@ -59,7 +59,7 @@ interface Note extends Omit<KeptFile, 'poolId' | 'key' | 'file'> {
 interface Row {
   readonly poolId: Id;
   readonly key: string;
-  readonly note: Note;
+  readonly note: FileMetadata;
 }
 
 export interface OrphanedFile extends KeptFile {
@@ -90,7 +90,7 @@ export class KeptFiles {
   readonly #engine: FileKeeper;
   readonly #pageId: string;
   /** The keys of the files that this page is sending. */
-  readonly #open = new Set<string>();
+  readonly #activeKeys = new Set<string>();
   /** The keys of the files that this page has taken over from closed pages. */
   readonly #taken = new Set<string>();
   /** The results of `#copy`, by key. */
@@ -112,7 +112,7 @@ export class KeptFiles {
 
   newKey(sentMs: number): string {
     const key = `${sentMs}-${`${keyCount++}`.padStart(6, '0')}-${this.#pageId}`;
-    this.#open.add(key);
+    this.#activeKeys.add(key);
     return key;
   }
 
@@ -121,13 +121,13 @@ export class KeptFiles {
     const [{ poolId }, sentMs] = [first, Date.now()];
     const draft = { poolId, key: this.newKey(sentMs), sentMs, file: named, isDraft: true };
     const { key } = draft;
-    const address = (to: Audience) => this.#note({ ...draft, options: optionsOf(to) });
+    const address = (to: Audience) => this.#storeMetadata({ ...draft, options: optionsOf(to) });
     const store = async (slice: Blob, index: number) => {
       const content = new Uint8Array(await slice.arrayBuffer());
       const isKept =
-        this.#open.has(key) &&
+        this.#activeKeys.has(key) &&
         (await this.#engine.keepOutgoingSlice(poolId, key, index, content)).ok;
-      if (!this.#open.has(key)) this.forget(draft);
+      if (!this.#activeKeys.has(key)) this.forget(draft);
       return isKept;
     };
     let isWhole = address(first).then(() => true);
@@ -177,16 +177,16 @@ export class KeptFiles {
     const areCurrent = files.map(
       ({ file, isAttached }) => isAttached || (file instanceof File && isUnchanged(file)),
     );
-    const [captionId] = await Promise.all([caption, ...files.map((it) => this.#note(it))]);
+    const [captionId] = await Promise.all([caption, ...files.map((it) => this.#storeMetadata(it))]);
     const inAlbum = ({ album, ...file }: KeptFile) =>
-      album && captionId && this.#note({ ...file, album: { ...album, captionId } });
+      album && captionId && this.#storeMetadata({ ...file, album: { ...album, captionId } });
     await Promise.all(files.map(inAlbum));
     let remainingBytes = KEPT_MESSAGE_BYTES_MAX;
     for (const [at, kept] of files.entries()) {
       const { key, file } = kept;
       const fits =
         file instanceof File && file.size <= Math.min(KEPT_FILE_BYTES_MAX, remainingBytes);
-      if (fits && this.#open.has(key)) {
+      if (fits && this.#activeKeys.has(key)) {
         remainingBytes -= file.size;
         const copy = this.#copies.get(key) ?? this.#copy(kept, file);
         this.#copies.set(key, copy);
@@ -204,9 +204,9 @@ export class KeptFiles {
   async #copy({ poolId, key }: KeptFile, file: File): Promise<boolean> {
     // A read error is ignored here, because it occurs again when the file is sent, and is then shown to the person.
     const content = await file.arrayBuffer().catch(() => undefined);
-    if (content === undefined || !this.#open.has(key)) return true;
+    if (content === undefined || !this.#activeKeys.has(key)) return true;
     const kept = await this.#engine.keepOutgoingContent(poolId, key, new Uint8Array(content));
-    if (!this.#open.has(key)) this.forget({ poolId, key });
+    if (!this.#activeKeys.has(key)) this.forget({ poolId, key });
     return kept.ok;
   }
 
@@ -218,7 +218,7 @@ export class KeptFiles {
   }
 
   forget({ poolId, key }: Pick<KeptFile, 'poolId' | 'key'>): void {
-    this.#open.delete(key);
+    this.#activeKeys.delete(key);
     this.#copies.delete(key);
     this.#setPending(key, undefined);
     void this.#engine.forgetOutgoing(poolId, key);
@@ -244,7 +244,7 @@ export class KeptFiles {
     for (const row of rows.values()) {
       if (row.note.pageId !== pageId || this.#taken.has(row.key)) continue;
       this.#taken.add(row.key);
-      this.#open.add(row.key);
+      this.#activeKeys.add(row.key);
       const file = row.note.isAttached ? undefined : await this.#read(row);
       // A recording has no content during its first second.
       if (file === undefined || (file.isDraft && file.lost)) this.forget(row);
@@ -274,11 +274,11 @@ export class KeptFiles {
     await Promise.all(files.map(drop));
   }
 
-  async #note(kept: KeptFile): Promise<void> {
+  async #storeMetadata(kept: KeptFile): Promise<void> {
     const { poolId, key, file, sentMs, index, options, album, isSmaller, isDraft, isAttached } =
       kept;
-    if (!this.#open.has(key)) return;
-    const note: Note = {
+    if (!this.#activeKeys.has(key)) return;
+    const note: FileMetadata = {
       ...{ v: 1, pageId: this.#pageId, name: file.name, sentMs, options, album, isSmaller },
       ...{ index, isDraft, isAttached },
       ...(file instanceof File && {
@@ -308,7 +308,7 @@ export class KeptFiles {
     const listed = await this.#engine.listOutgoing();
     return (listed.ok ? listed.value : []).flatMap(({ poolId, key, note: stored }) => {
       try {
-        const note: Note = JSON.parse(new TextDecoder().decode(stored));
+        const note: FileMetadata = JSON.parse(new TextDecoder().decode(stored));
         return note.v === 1 ? [{ poolId, key, note }] : [];
       } catch (cause) {
         log.warn('The note about an unsent file is damaged.', cause);

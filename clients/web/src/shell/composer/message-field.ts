@@ -10,15 +10,15 @@ import { isTouchScreen } from '../../ui/touch.ts';
 const INPUT_METHOD_KEY_CODE = 229;
 
 /** Without `autocomplete="off"`, the browser saves the text with its open tabs, even if this page encrypts drafts. */
-export const NOT_IN_BROWSER_FILES = 'off';
+export const AUTOCOMPLETE_OFF = 'off';
 
-export function isConfirmingWord({ nativeEvent, keyCode }: KeyboardEvent): boolean {
+export function isImeComposing({ nativeEvent, keyCode }: KeyboardEvent): boolean {
   return nativeEvent.isComposing || keyCode === INPUT_METHOD_KEY_CODE;
 }
 
 /** Enter sends and Shift+Enter starts a new line. On a phone, Enter starts a new line and the button sends. */
 export function isSendKey(event: KeyboardEvent): boolean {
   const { key, ctrlKey, metaKey, shiftKey } = event;
-  if (key !== 'Enter' || isConfirmingWord(event)) return false;
+  if (key !== 'Enter' || isImeComposing(event)) return false;
   return ctrlKey || metaKey || !(shiftKey || isTouchScreen());
 }

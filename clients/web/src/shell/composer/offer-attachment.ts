@@ -12,7 +12,11 @@ import { LINKED_BYTES_MIN, type Original } from '../../platform/adapters/linked-
 import { logged } from '../../platform/log.ts';
 import { Observable } from '../../ui/observable.ts';
 import { askAboutLocation } from '../location/open-questions.ts';
-import { fileToSend, keepsLocation, unsureAmong } from '../location/photo-location.ts';
+import {
+  filesWithPossibleLocation,
+  fileToSend,
+  keepsLocation,
+} from '../location/photo-location.ts';
 import { previewOf, smallerPhoto } from '../pictures/prepare.ts';
 import { described, isPicture, previewKind, recordedVoices } from '../pictures/preview-kind.ts';
 import { ChosenFolder } from './chosen-folder.ts';
@@ -86,7 +90,9 @@ export async function offerAttachment(
   chosen: Attachment,
   { offer, isCancelled, onRead }: Offering,
 ): Promise<ActionResult<FileOffer> | undefined> {
-  const unsure = await unsureAmong(chosen instanceof File ? [chosen] : (chosen.loose ?? []));
+  const unsure = await filesWithPossibleLocation(
+    chosen instanceof File ? [chosen] : (chosen.loose ?? []),
+  );
   if (unsure.length > 0 && (isCancelled() || !(await askAboutLocation(unsure)))) return undefined;
   const attachment = chosen instanceof File ? await fileToSend(chosen) : chosen;
   const isFolder = attachment instanceof ChosenFolder;

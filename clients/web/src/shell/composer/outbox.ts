@@ -11,12 +11,12 @@ import {
   type Rockpool,
   type SendOptions,
 } from '@rockpool/client-core';
-import { notePreparing } from '../../platform/adapters/unsent.ts';
+import { setHasPreparingFiles } from '../../platform/adapters/unsent.ts';
 import { logged } from '../../platform/log.ts';
 import { Observable } from '../../ui/observable.ts';
-import { failedUnexpectedly, ownError } from '../../ui/own-error.ts';
+import { failedUnexpectedly, pageError } from '../../ui/own-error.ts';
 import { recordedVoices } from '../pictures/preview-kind.ts';
-import { albumPlaces } from './album-places.ts';
+import { groupIntoAlbums } from './album-places.ts';
 import { type Audience, optionsOf } from './audience.ts';
 import { ChosenFolder } from './chosen-folder.ts';
 import type { KeptFiles, KeptRecording, OrphanedFile } from './kept-files.ts';
@@ -36,11 +36,11 @@ import type { PageList, TextContent, UnsentText } from './unsent-texts.ts';
  * `FILE_CHANGED` makes `OutgoingList` offer to choose the file again.
  */
 const LOST = {
-  file: ownError(t, 'interrupted', 'FILE_CHANGED'),
-  folder: Object.assign(ownError(t, 'interrupted'), { isFinal: true } as const),
+  file: pageError(t, 'interrupted', 'FILE_CHANGED'),
+  folder: Object.assign(pageError(t, 'interrupted'), { isFinal: true } as const),
 };
 
-export const ORPHANED_RECORDING = ownError(t, 'leftRecording');
+export const ORPHANED_RECORDING = pageError(t, 'leftRecording');
 
 interface OutgoingItem {
   readonly id: number;
@@ -65,7 +65,7 @@ export interface OutgoingFile extends OutgoingItem {
   readonly batch: Batch;
   /** The file's place in its album. `captionId` is added once the caption is stored. */
   readonly album?: AlbumPlace | undefined;
-  /** The file's key in `UnsentFileStore`, which is also the `sendId` of its message. */
+  /** The file's key in `KeptFiles`, which is also the `sendId` of its message. */
   readonly key?: string;
   readonly sentMs?: number;
   /** Resolves once a copy is stored that survives a reload. That is urgent, so shrinking and previews wait for it. */
@@ -162,7 +162,7 @@ export class SendQueue {
     this.#kept = kept;
     this.items.subscribe(() => {
       texts?.store(this.items.get().filter(({ kind }) => kind === 'text') as OutgoingText[]);
-      notePreparing(this.items.get().some(isBeingPrepared));
+      setHasPreparingFiles(this.items.get().some(isBeingPrepared));
       const coming = this.items.get().filter((it) => !isLost(it));
       const albums = coming.flatMap((it) => (it.kind === 'file' && it.album) || []);
       const ids = [...new Set(albums.flatMap(({ id, captionId = id }) => [id, captionId]))];
@@ -189,7 +189,7 @@ export class SendQueue {
       sendFiles: (to, files, batchOptions) => {
         const [{ poolId }, options] = [to, optionsOf(to)];
         const sentMs = Date.now();
-        const placed = albumPlaces(files).map((place, index) => ({
+        const placed = groupIntoAlbums(files).map((place, index) => ({
           ...{ ...place, poolId, options, sentMs, index, isSmaller: batchOptions?.isSmaller },
           key: this.#kept?.takeKey(poolId, place.file, sentMs) ?? '',
         }));
@@ -223,7 +223,7 @@ export class SendQueue {
   readonly #setAttached: Outbox['setAttached'] = async (poolId, files, isSmaller) => {
     const change = ++this.#attachedChanges;
     const kept = this.#kept?.keepAttached(poolId, files);
-    for (const { file } of albumPlaces(files)) {
+    for (const { file } of groupIntoAlbums(files)) {
       if (change !== this.#attachedChanges) return;
       // Only the first file is prepared during the copying; the other files wait for the copies.
       await Promise.all([prepared(file, isSmaller), kept]);

@@ -12,7 +12,7 @@ import { CopyReport } from '../../ui/failure.tsx';
 import { isUnexplained } from '../../ui/own-error.ts';
 import { ProgressBar } from '../../ui/progress-bar.tsx';
 import { bytesInWords, listInWords } from '../../ui/words.ts';
-import { leavingButton } from '../focus.ts';
+import { thenFocusConversation } from '../focus.ts';
 import { t as ofMessages } from '../message/texts.ts';
 import { ChosenFolder } from './chosen-folder.ts';
 import {
@@ -37,7 +37,7 @@ export function OutgoingList(props: {
   return (
     <ul className="outgoing" aria-label={t('outgoing')}>
       {props.items.map((item) => {
-        const together = props.items.filter((other) => isSentWith(item, other));
+        const together = props.items.filter((other) => sharesRowWith(item, other));
         if (together.length <= (isLost(item) ? 1 : 0))
           return <OutgoingItem key={item.id} item={item} {...props} />;
         const Row = isLost(item) ? LostFiles : OutgoingBatch;
@@ -52,7 +52,7 @@ export function OutgoingList(props: {
 }
 
 /** A batch has one row for its pending files, and one for those lost in a reload. Other failed files get their own. */
-function isSentWith(item: Outgoing, other: Outgoing): other is OutgoingFile {
+function sharesRowWith(item: Outgoing, other: Outgoing): other is OutgoingFile {
   if (item.kind !== 'file' || other.kind !== 'file') return false;
   if ((item.error || other.error) && !(isLost(item) && isLost(other))) return false;
   return item.batch === other.batch && item.batch.count > 1;
@@ -84,7 +84,7 @@ function OutgoingBatch(props: {
       <IconButton
         label={t('cancelNamed', { name })}
         icon={<X />}
-        onClick={leavingButton(() => items.forEach(outbox.drop))}
+        onClick={thenFocusConversation(() => items.forEach(outbox.drop))}
       />
     </li>
   );
@@ -107,7 +107,7 @@ function LostFiles(props: { readonly items: readonly OutgoingFile[]; readonly ou
       <IconButton
         label={t('remove')}
         icon={<X />}
-        onClick={leavingButton(() => items.forEach(outbox.drop))}
+        onClick={thenFocusConversation(() => items.forEach(outbox.drop))}
       />
     </li>
   );
@@ -164,7 +164,9 @@ function OutgoingItem(props: {
           item.file instanceof File && <ChooseAgain items={[item]} outbox={outbox} />
         : item.error !== undefined &&
           mayWorkLater(item.error) && (
-            <Button onClick={leavingButton(() => (isLeft ? onSendNow : outbox.retry)(item))}>
+            <Button
+              onClick={thenFocusConversation(() => (isLeft ? onSendNow : outbox.retry)(item))}
+            >
               {t(isLeft ? 'sendNow' : 'tryAgain')}
             </Button>
           )}
@@ -172,7 +174,7 @@ function OutgoingItem(props: {
         <IconButton
           label={item.error === undefined ? t('cancelNamed', { name }) : t('remove')}
           icon={<X />}
-          onClick={leavingButton(() => outbox.drop(item))}
+          onClick={thenFocusConversation(() => outbox.drop(item))}
         />
       )}
     </li>

@@ -1,6 +1,6 @@
 // Remembers whether the person sends photos smaller or in their original size.
 
-import { keepIfPossible, pageStorage } from '../../platform/adapters/borrowed-computer.ts';
+import { pageStorage, storeIfPossible } from '../../platform/adapters/borrowed-computer.ts';
 import { isPhone } from '../../platform/adapters/is-phone.ts';
 import { Observable, useObservable } from '../../ui/observable.ts';
 
@@ -23,5 +23,5 @@ export function usePhotoSize(): PhotoSize {
 
 export function choosePhotoSize(size: PhotoSize): void {
   chosenHere.set(size);
-  keepIfPossible(KEY, size);
+  storeIfPossible(KEY, size);
 }

@@ -2,7 +2,7 @@
 // once, because phones close a page without firing an event.
 
 import type { ActionError, EventPlan, Id, NewPoll, SendOptions } from '@rockpool/client-core';
-import { keepIfPossible, keysIn, pageStorage } from '../../platform/adapters/borrowed-computer.ts';
+import { keysIn, pageStorage, storeIfPossible } from '../../platform/adapters/borrowed-computer.ts';
 import { logged } from '../../platform/log.ts';
 
 /** A plain text, unless another field makes it a poll, event, forward or edit. `OutgoingList` always shows `text`. */
@@ -45,7 +45,7 @@ export class PageList<Note> {
     if (stored === this.#stored) return;
     this.#stored = stored;
     if (notes.length === 0) pageStorage().removeItem(this.#prefix + this.#pageId);
-    else keepIfPossible(this.#prefix + this.#pageId, stored);
+    else storeIfPossible(this.#prefix + this.#pageId, stored);
   }
 
   otherPages(): readonly string[] {

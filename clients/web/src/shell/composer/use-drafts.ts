@@ -21,7 +21,7 @@ const changes = new Observable(0);
  * Returns the latest state of the draft. Typing re-renders only the caller of this hook, so other components may have
  * an older text.
  */
-export function useTyped(draft: Draft): Draft {
+export function useLatestDraft(draft: Draft): Draft {
   useObservable(changes);
   return draft.to(draft.whisperTo);
 }

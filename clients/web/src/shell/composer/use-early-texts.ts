@@ -7,7 +7,7 @@ import { useObservable } from '../../ui/observable.ts';
 import { poolTraits } from '../traits.ts';
 import { audienceWithoutQuestion } from './choose-audience.ts';
 import { type EarlyText, earlyTarget, earlyTexts, storeEarlyTexts } from './early-texts.ts';
-import { takePlaceOf, watchOtherPages } from './ended-pages.ts';
+import { acquirePageLock, watchOtherPages } from './ended-pages.ts';
 import type { Sender } from './use-outbox.ts';
 import { tagsIn } from './use-sending.ts';
 
@@ -18,7 +18,7 @@ export function useEarlyTexts(pools: readonly PoolView[], sender: Sender): void 
   useEffect(() => {
     const add = (orphaned: readonly EarlyText[]) =>
       earlyTexts.set([...orphaned, ...earlyTexts.get()]);
-    return watchOtherPages(() => void storeEarlyTexts().takeOver(takePlaceOf, add));
+    return watchOtherPages(() => void storeEarlyTexts().takeOver(acquirePageLock, add));
   }, []);
   // A layout effect, so that the text is in the real message field before the next keystroke arrives there.
   useLayoutEffect(() => passOnEarlyTexts(userId, pools, sender));

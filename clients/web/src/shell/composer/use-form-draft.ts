@@ -2,7 +2,7 @@
 
 import type { Id } from '@rockpool/client-core';
 import { useState } from 'react';
-import { keepIfPossible, pageStorage } from '../../platform/adapters/borrowed-computer.ts';
+import { pageStorage, storeIfPossible } from '../../platform/adapters/borrowed-computer.ts';
 import { useView } from '../../platform/services.ts';
 
 /**
@@ -18,7 +18,7 @@ export function useFormDraft<Form extends object>(poolId: Id, name: string, empt
   return {
     form,
     change(part: Partial<Form>): void {
-      keepIfPossible(key, JSON.stringify({ ...form, ...part }));
+      storeIfPossible(key, JSON.stringify({ ...form, ...part }));
       setForm({ ...form, ...part });
     },
     clear: () => pageStorage().removeItem(key),

@@ -9,7 +9,7 @@ import { useWakeLock } from '../../ui/use-wake-lock.ts';
 import { poolTraits } from '../traits.ts';
 import { withAudience } from './choose-audience.ts';
 import type { Draft } from './draft.ts';
-import { PAGE_ID, takePlaceOf, watchOtherPages } from './ended-pages.ts';
+import { acquirePageLock, PAGE_ID, watchOtherPages } from './ended-pages.ts';
 import { KeptFiles } from './kept-files.ts';
 import { isBeingPrepared, isLasting, type Outbox, SendQueue } from './outbox.ts';
 import { type TextContent, unsentTexts } from './unsent-texts.ts';
@@ -31,8 +31,8 @@ export function useOutbox(): Outbox {
     return held;
   });
   useEffect(() => {
-    void takePlaceOf(PAGE_ID);
-    return watchOtherPages(() => void queue.resume(takePlaceOf));
+    void acquirePageLock(PAGE_ID);
+    return watchOtherPages(() => void queue.resume(acquirePageLock));
   }, [queue]);
   const items = useObservable(queue.items);
   // A failed text would be listed nowhere once its pool is gone. Retry it if another pool has replaced that pool, as
@@ -64,7 +64,7 @@ export function useSender(): Sender {
 }
 
 /** Returns the function that a form uses to send. That function calls `onSent` once the outbox has the message. */
-export function useSendApart(pool: PoolView, way: 'apart' | 'public') {
+export function useSendFromForm(pool: PoolView, way: 'apart' | 'public') {
   const { outbox, draftOf } = useSender();
   return (content: TextContent, onSent: () => void) =>
     withAudience({ pool, draft: draftOf(pool.id), way }, (to) => {

@@ -6,7 +6,7 @@ import { type KeyboardEvent, type RefObject, useId, useState } from 'react';
 import { flushSync } from 'react-dom';
 import { Avatar } from '../../ui/avatar.tsx';
 import { PersonName } from '../../ui/person-name.tsx';
-import { type TagOffer, tagOffers } from './tag-offers.ts';
+import { type TagSuggestion, tagSuggestions } from './tag-offers.ts';
 import { t } from './texts.ts';
 import './tag-list.css';
 
@@ -21,12 +21,12 @@ export function useTagList(deps: {
   /** The caret is undefined while the list is closed. Only typing opens the list. */
   const [caret, setCaret] = useState<number>();
   const [moves, setMoves] = useState(0);
-  const { start, offers } = tagOffers(text.slice(0, caret ?? 0), members);
+  const { start, offers } = tagSuggestions(text.slice(0, caret ?? 0), members);
   const isOpen = offers.length > 0;
   const active = ((moves % offers.length) + offers.length) % offers.length;
   const close = () => setCaret(undefined);
 
-  const choose = ({ name, member }: TagOffer) => {
+  const choose = ({ name, member }: TagSuggestion) => {
     const before = `${text.slice(0, start)}@${name} `;
     flushSync(() => {
       deps.onChoose(before + text.slice(caret).replace(/^ /, ''), member?.userId);
@@ -67,10 +67,10 @@ export function useTagList(deps: {
 
 function TagList(props: {
   readonly id: string;
-  readonly offers: readonly TagOffer[];
+  readonly offers: readonly TagSuggestion[];
   readonly active: number;
   readonly members: readonly MemberView[];
-  readonly onChoose: (offer: TagOffer) => void;
+  readonly onChoose: (offer: TagSuggestion) => void;
 }) {
   return (
     <div id={props.id} role="listbox" className="tag-list" aria-label={t('tag.list')}>

@@ -11,11 +11,11 @@ import { useObservable } from '../../ui/observable.ts';
 import { poolName } from '../../ui/pool-name.ts';
 import {
   audienceQuestion,
+  dismissedWhispers,
+  dismissWhisperWarning,
   openWhisper,
-  settledWhispers,
-  settleWhisper,
 } from './choose-audience.ts';
-import { thenWrite } from './composer-notices.tsx';
+import { changeAndFocusField } from './composer-notices.tsx';
 import type { Draft } from './draft.ts';
 import { t } from './texts.ts';
 
@@ -26,20 +26,23 @@ export function WhisperGuardNotice({
   readonly pool: PoolView;
   readonly draft: Draft;
 }) {
-  useObservable(settledWhispers);
+  useObservable(dismissedWhispers);
   const whisper = draft.edit ? undefined : openWhisper(pool, draft, 'field');
   if (whisper === undefined) return null;
   return (
     <div className="composer-note small">
       <Users aria-hidden="true" />
       <p>{t('guard.note')}</p>
-      <Button variant="quiet" onClick={() => thenWrite(() => draft.whisper(whisper.author.userId))}>
+      <Button
+        variant="quiet"
+        onClick={() => changeAndFocusField(() => draft.whisper(whisper.author.userId))}
+      >
         {t('guard.back')}
       </Button>
       <IconButton
         label={t('guard.dismiss')}
         icon={<X />}
-        onClick={() => thenWrite(() => settleWhisper(whisper))}
+        onClick={() => changeAndFocusField(() => dismissWhisperWarning(whisper))}
       />
     </div>
   );
@@ -61,7 +64,7 @@ export function AudienceDialog() {
     );
   }
   const { author, pool, way, sendToAll, whisperBack, cancel } = question;
-  const answer = (run: () => void) => (way === 'field' ? () => thenWrite(run) : run);
+  const answer = (run: () => void) => (way === 'field' ? () => changeAndFocusField(run) : run);
   return (
     <Dialog key={pool.id} title={t('guard.title')} onClose={cancel}>
       <p>{t('guard.question', { name: shownName(author), pool: poolName(pool) })}</p>

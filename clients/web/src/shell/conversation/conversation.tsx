@@ -8,7 +8,7 @@ import { openDialog } from '../../platform/place/use-place.ts';
 import { useView } from '../../platform/services.ts';
 import { Button, IconButton } from '../../ui/button.tsx';
 import { shownName } from '../../ui/distinct-name.ts';
-import { lacksEarlier, lacksHistory } from '../../ui/lacks-history.ts';
+import { lacksEarlyMessages, lacksHistory } from '../../ui/lacks-history.ts';
 import { useObservable } from '../../ui/observable.ts';
 import { PoolAvatar } from '../../ui/pool-avatar.tsx';
 import { poolName } from '../../ui/pool-name.ts';
@@ -21,7 +21,7 @@ import { Composer } from '../composer/composer.tsx';
 import type { Draft } from '../composer/draft.ts';
 import { DropTarget } from '../composer/drop-target.tsx';
 import { type Outbox, unfinishedAlbums } from '../composer/outbox.ts';
-import { drawAll, useSlots } from '../slots.ts';
+import { renderSlot, useSlots } from '../slots.ts';
 import { poolTraits } from '../traits.ts';
 import { EmptyConversation, EmptyOwnPool } from './empty-conversation.tsx';
 import { EntryList } from './entry-list.tsx';
@@ -70,7 +70,7 @@ export function Conversation(props: {
   const isWritten = pool.entries.some(({ kind }) => kind === 'text' || kind === 'file');
   const awaitsHistory =
     lacksHistory(pool) ||
-    (mayLackEarlier === true && lacksEarlier(pool, me)) ||
+    (mayLackEarlier === true && lacksEarlyMessages(pool, me)) ||
     me?.firstSync?.poolIds.includes(pool.id) === true;
   const detailsLabel = isOwn ? t('devicesAndFiles') : t('membersAndFiles');
   return (
@@ -93,7 +93,7 @@ export function Conversation(props: {
             onClick={props.onDetails}
           />
         </div>
-        {drawAll(poolButtons, { pool })}
+        {renderSlot(poolButtons, { pool })}
         {mayInvite && (
           <Button
             className="conversation-invite"
@@ -109,7 +109,7 @@ export function Conversation(props: {
           <AlarmBanner alarm={pool.alarm} />
         </Banner>
       )}
-      {drawAll(poolBars, { pool })}
+      {renderSlot(poolBars, { pool })}
       {props.bars}
       <BannerOfPool {...{ pool, awaitsHistory }} outbox={props.outbox} hasMessages={isWritten} />
       {pool.isAsleep ? (

@@ -20,7 +20,7 @@ import { useMessageActions } from '../message/use-message-actions.ts';
 import { isVoice } from '../pictures/preview-kind.ts';
 import type { Message } from '../rights.ts';
 import { whisperedTo } from '../rights.ts';
-import { drawAll, useSlots } from '../slots.ts';
+import { renderSlot, useSlots } from '../slots.ts';
 import { messageTraits } from '../traits.ts';
 import { useTouch } from '../use-touch.ts';
 import { changeInWords } from './change-in-words.ts';
@@ -90,7 +90,7 @@ export function EntryList(props: {
         <Notices notices={actions.notices.filter(isStillTrue)} />
         {!scroll.atEnd && <DownButton {...{ pool, scroll, reading }} />}
       </div>
-      {drawAll(listParts, { pool, messages, tell: actions.tell })}
+      {renderSlot(listParts, { pool, messages, tell: actions.tell })}
     </MessageContext>
   );
 }
@@ -115,7 +115,7 @@ function Rows(props: {
   const { pool, hidden, virtualizer } = props;
   const { entries } = pool;
   const { entryId } = usePlace();
-  const { pointed, handlersOf } = usePointedRow();
+  const { pointed, handlersOf } = useActiveRow();
   const zone = useZone();
   const rows = virtualizer.getVirtualItems();
   // The focused row is the only tab stop, so that Tab leads out of the list.
@@ -233,7 +233,7 @@ const CONTROLS = 'button, label';
  * Tracks which message shows its actions: the one under the mouse, or the one that was tapped last. A long press opens
  * the message's menu, and a swipe replies to the message.
  */
-function usePointedRow() {
+function useActiveRow() {
   const { run, allowed } = useMessageContext();
   const [pointed, setPointed] = useState<Id>();
   const touchHandlers = useTouch();

@@ -15,7 +15,7 @@ import { poolTraits } from '../traits.ts';
 import { historyInWords } from './empty-conversation.tsx';
 import { usesMailbox } from './only-here.ts';
 import { t } from './texts.ts';
-import { useUnheardBanner } from './unheard-banner.tsx';
+import { useOfflineDevicesBanner } from './unheard-banner.tsx';
 import { useOnlyHere } from './use-only-here.ts';
 
 export function BannerOfPool(props: {
@@ -26,7 +26,7 @@ export function BannerOfPool(props: {
   readonly hasMessages: boolean;
 }) {
   const { pool, awaitsHistory } = props;
-  const unheard = useUnheardBanner(pool);
+  const unheard = useOfflineDevicesBanner(pool);
   const banners = [
     useKeepOpenBanner(pool, props.outbox),
     useHistoryBanner(pool, awaitsHistory && props.hasMessages),

@@ -20,7 +20,7 @@ const NAMED_MAX = 2;
 const closedIn = new Set<Id>();
 
 /** Returns a banner that names the devices that may have messages which this device could not fetch. */
-export function useUnheardBanner(pool: PoolView): PoolBanner | undefined {
+export function useOfflineDevicesBanner(pool: PoolView): PoolBanner | undefined {
   const { server } = useView();
   const [isClosed, setClosed] = useState(closedIn.has(pool.id));
   const { members, unheard } = pool;

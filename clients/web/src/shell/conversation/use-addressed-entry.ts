@@ -3,7 +3,7 @@
 import type { Id, PoolView } from '@rockpool/client-core';
 import { useEffect, useEffectEvent, useRef } from 'react';
 import { logged } from '../../platform/log.ts';
-import { type Place, placeOf, THE_END } from '../../platform/place/place.ts';
+import { CONVERSATION_END, type Place, placeOf } from '../../platform/place/place.ts';
 import { places, usePlace } from '../../platform/place/use-place.ts';
 import { useServices } from '../../platform/services.ts';
 import { hasPart } from '../message/albums.ts';
@@ -26,7 +26,7 @@ export interface Target {
 }
 
 /** Has the engine load the target if it is older than the loaded entries. Calls `onMissing` if it is not found. */
-export function useShowFrom(
+export function useLoadTarget(
   pool: PoolView,
   target: Target | undefined,
   onMissing: (target: Target) => void,
@@ -86,8 +86,9 @@ export function useAddressedEntry(
     if (stays && !isReopened) return;
     const isOpening = last === undefined || isReopened;
     const top = places.topEntryIn(poolId);
-    if (top !== undefined && top !== THE_END) go({ entryId: top, align: 'start' }, isOpening);
-    else if (top === THE_END || place.entryId === undefined) go(undefined, isOpening);
+    if (top !== undefined && top !== CONVERSATION_END)
+      go({ entryId: top, align: 'start' }, isOpening);
+    else if (top === CONVERSATION_END || place.entryId === undefined) go(undefined, isOpening);
     else
       go(
         { entryId: place.entryId, align: 'center', words: takeFoundWords(place.entryId) },
@@ -97,7 +98,7 @@ export function useAddressedEntry(
 }
 
 /** Stores the position in the conversation, so that Back and a reload return to it. */
-export function useRememberedTop(poolId: Id, top: Id | undefined, isSeeking: boolean): void {
+export function useSaveScrollPosition(poolId: Id, top: Id | undefined, isSeeking: boolean): void {
   useEffect(() => {
     if (isSeeking) return;
     const { entryId } = placeOf(location.hash);

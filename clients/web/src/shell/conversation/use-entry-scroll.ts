@@ -15,7 +15,7 @@ import {
   useState,
 } from 'react';
 import { logged } from '../../platform/log.ts';
-import { THE_END } from '../../platform/place/place.ts';
+import { CONVERSATION_END } from '../../platform/place/place.ts';
 import { useServices, useView } from '../../platform/services.ts';
 import { hasPart } from '../message/albums.ts';
 import { rangeOfFound } from './found-words.ts';
@@ -23,8 +23,8 @@ import { type KeyedRows, keyOf, withKeys } from './row-keys.ts';
 import {
   type Target,
   useAddressedEntry,
-  useRememberedTop,
-  useShowFrom,
+  useLoadTarget,
+  useSaveScrollPosition,
 } from './use-addressed-entry.ts';
 
 /** Browsers round heights and scroll positions, so a list that is scrolled to its end can seem to be this far from the end. */
@@ -37,7 +37,7 @@ const OVERSCAN_ROWS = 12;
  */
 const STEERING_FRAMES = 10;
 
-type Sought = Target | 'oldest' | 'unread';
+type ScrollGoal = Target | 'oldest' | 'unread';
 
 export type EntryScroll = ReturnType<typeof useEntryScroll>;
 
@@ -50,7 +50,7 @@ export function useEntryScroll(pool: PoolView, onMissing: () => void) {
   const scroller = useRef<HTMLElement>(null);
   const virtualizer = useRows(scroller, entries);
   const { atEnd, updateAtEnd } = useStayAtEnd(scroller, virtualizer);
-  const { sought, setSought, isSeeking, seekUnread, onReached } = useSought(id);
+  const { sought, setSought, isSeeking, seekUnread, onReached } = useScrollGoal(id);
   const movedAtMs = useRef(-Infinity);
   const stopSeeking = () => {
     movedAtMs.current = performance.now();
@@ -69,14 +69,14 @@ export function useEntryScroll(pool: PoolView, onMissing: () => void) {
     if (target === undefined) virtualizer.scrollToEnd();
   });
   const top = entries[virtualizer.range?.startIndex ?? 0]?.id;
-  useRememberedTop(id, atEnd ? THE_END : top, sought !== undefined);
-  useShowFrom(pool, typeof sought === 'object' ? sought : undefined, ({ align }) => {
+  useSaveScrollPosition(id, atEnd ? CONVERSATION_END : top, sought !== undefined);
+  useLoadTarget(pool, typeof sought === 'object' ? sought : undefined, ({ align }) => {
     stopSeeking();
     if (align === 'center') onMissing();
   });
   const soughtAt =
     typeof sought === 'object' ? entries.findIndex((it) => hasPart(it, sought.entryId)) : -1;
-  useSteering({ virtualizer, updateAtEnd, sought, soughtAt, onReached });
+  useScrollToGoal({ virtualizer, updateAtEnd, sought, soughtAt, onReached });
   const oldest = sought === 'oldest' ? entries[0] : undefined;
   useEffect(() => {
     if (oldest === undefined) return;
@@ -137,19 +137,19 @@ function useRows(scroller: RefObject<HTMLElement | null>, entries: PoolView['ent
 }
 
 /** Holds the pending scroll target, until the list has loaded and reached it, or the person scrolls elsewhere. */
-function useSought(poolId: Id) {
+function useScrollGoal(poolId: Id) {
   const { rockpool } = useServices();
-  const [sought, setState] = useState<Sought>();
+  const [sought, setState] = useState<ScrollGoal>();
   // The target is also kept in a ref, because state changes only with the next render, and rows that scroll by until
   // then must not count as read.
-  const latest = useRef<Sought>(undefined);
-  const setSought = useCallback((next: Sought | undefined) => {
+  const latest = useRef<ScrollGoal>(undefined);
+  const setSought = useCallback((next: ScrollGoal | undefined) => {
     latest.current = next;
     setState(next);
   }, []);
   // Clear only the target that was reached, because a link may have set a new target in the same frame.
   const onReached = useCallback(
-    (target: Sought) => {
+    (target: ScrollGoal) => {
       if (latest.current === target) setSought(undefined);
     },
     [setSought],
@@ -180,12 +180,12 @@ function unreadTarget(entryId: Id): Target {
 }
 
 /** Scrolls to the sought entry once it is in the list, and then calls `onReached`. */
-function useSteering(list: {
+function useScrollToGoal(list: {
   readonly virtualizer: Virtualizer<HTMLElement, Element>;
   readonly updateAtEnd: () => void;
-  readonly sought: Sought | undefined;
+  readonly sought: ScrollGoal | undefined;
   readonly soughtAt: number;
-  readonly onReached: (sought: Sought) => void;
+  readonly onReached: (sought: ScrollGoal) => void;
 }): void {
   const { virtualizer, updateAtEnd, sought, soughtAt, onReached } = list;
   useEffect(() => {

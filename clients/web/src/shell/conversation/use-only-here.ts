@@ -5,7 +5,7 @@ import { useEffect, useReducer } from 'react';
 import { isAgentWindow } from '../../platform/adapters/agent-window.ts';
 import { useView } from '../../platform/services.ts';
 import { useSettled } from '../../ui/use-settled.ts';
-import { hasOnlyHere } from './only-here.ts';
+import { hasUndeliveredMessages } from './only-here.ts';
 
 /** A timer repeats the check, because a message can become too old for a warning without any change of the view. */
 const RECHECK_MS = 30_000;
@@ -16,7 +16,7 @@ const RECHECK_MS = 30_000;
  */
 export function useOnlyHere(pools: readonly PoolView[]) {
   const nowMs = Date.now() - (useView().server.clockAheadMs ?? 0);
-  const isOnlyHere = !isAgentWindow && pools.some((pool) => hasOnlyHere(pool, nowMs));
+  const isOnlyHere = !isAgentWindow && pools.some((pool) => hasUndeliveredMessages(pool, nowMs));
   const [, recheck] = useReducer((count: number) => count + 1, 0);
   useEffect(() => {
     if (!isOnlyHere) return;

@@ -15,7 +15,7 @@ const JUST_WRITTEN_MS = 10_000;
  * After a notification has opened the newest message, earlier ones may still arrive from the mailbox. For this long,
  * they count as skipped instead of unread.
  */
-const FOLLOWING_MS = 10_000;
+const LATE_ARRIVALS_MS = 10_000;
 
 export interface Reading {
   /**
@@ -48,11 +48,11 @@ export function useReading(pool: PoolView, scroll: EntryScroll, isSeen: boolean)
   );
   const unlisted = pool.unread - unreadIds.flat().length;
   const screen = useOnScreen();
-  const [line, setLine] = useLine(pool, scroll);
+  const [line, setLine] = useUnreadLine(pool, scroll);
   const isMissed = useCatchingUp(pool, scroll, unread);
   const hadUnseen = useRef(false);
-  const watch = useWatching(entries, unreadIds);
-  const takeArrival = useArrival(pool, scroll);
+  const watch = useLiveArrivals(entries, unreadIds);
+  const takeArrival = useReachedEnd(pool, scroll);
 
   /** Returns true if the check must be repeated, because a message has not been on the screen long enough. */
   const check = useEffectEvent((): boolean => {
@@ -107,7 +107,7 @@ export function useReading(pool: PoolView, scroll: EntryScroll, isSeen: boolean)
  * Returns a function that tells when to skip all unread messages: once each time the person scrolls to the end of the
  * conversation, or writes there. A delayed message that is inserted further up stays unread until the next time.
  */
-function useArrival({ entries }: PoolView, scroll: EntryScroll) {
+function useReachedEnd({ entries }: PoolView, scroll: EntryScroll) {
   const { atEnd, sought } = scroll;
   const ownNewest = useOwnNewest(entries);
   const last = useRef({ ownNewest, isDue: true, linkedAtMs: -Infinity });
@@ -121,7 +121,7 @@ function useArrival({ entries }: PoolView, scroll: EntryScroll) {
     if (isAway || !isWatching) return false;
     const { isDue } = state;
     state.isDue = false;
-    return isDue || performance.now() < state.linkedAtMs + FOLLOWING_MS;
+    return isDue || performance.now() < state.linkedAtMs + LATE_ARRIVALS_MS;
   };
 }
 
@@ -129,7 +129,7 @@ function useArrival({ entries }: PoolView, scroll: EntryScroll) {
  * Returns a function that takes the visible rows, and finds the unread messages that have just arrived in them. These
  * count as read at once, because the next message may push them off the screen.
  */
-function useWatching(entries: readonly Entry[], unreadIds: readonly (readonly Id[])[]) {
+function useLiveArrivals(entries: readonly Entry[], unreadIds: readonly (readonly Id[])[]) {
   const [openedMs] = useState(Date.now);
   const watched = useRef<ReadonlySet<Id>>(new Set());
   return (rows: readonly number[]) => {
@@ -143,7 +143,7 @@ function useWatching(entries: readonly Entry[], unreadIds: readonly (readonly Id
   };
 }
 
-function useLine({ entries }: PoolView, { sought }: EntryScroll) {
+function useUnreadLine({ entries }: PoolView, { sought }: EntryScroll) {
   const [line, setLine] = useState<Id>();
   const ownNewest = useOwnNewest(entries);
   useEffect(() => {

@@ -9,20 +9,20 @@ import { texts } from '../../platform/language/texts.ts';
 import { useView } from '../../platform/services.ts';
 import { shownName } from '../../ui/distinct-name.ts';
 import { Observable, useObservable } from '../../ui/observable.ts';
-import { ownError } from '../../ui/own-error.ts';
+import { pageError } from '../../ui/own-error.ts';
 import { focusFirstOf, focusPane, isFocusLost } from '../focus.ts';
 import './live.css';
 
 const t = texts('live', english);
 
 /** This error replaces the engine's reason when a live activity ends because its pool is gone. */
-export const POOL_GONE = ownError(t, 'poolGone');
+export const POOL_GONE = pageError(t, 'poolGone');
 
 /** True while a call fills the window, so that the messages behind the call are not marked as read. */
 export const isConversationCovered = new Observable(false);
 
 /** The DOM elements of all mounted `MiniPanels`. The last one covers the others. */
-const briefPlaces = new Observable<readonly HTMLElement[]>([]);
+const miniPanelHosts = new Observable<readonly HTMLElement[]>([]);
 
 /** Shows one line under a pool's header about a running activity that the person can join. */
 export function LiveBar(props: {
@@ -40,13 +40,13 @@ export function LiveBar(props: {
 }
 
 /** Shows each running activity as one line wherever its panel is hidden, so that a microphone is never on unnoticed. */
-export function LiveBriefs() {
-  return <div className="live-briefs" ref={addBriefPlace} />;
+export function MiniPanels() {
+  return <div className="live-briefs" ref={addMiniPanelHost} />;
 }
 
-function addBriefPlace(place: HTMLDivElement) {
-  briefPlaces.set([...briefPlaces.get(), place]);
-  return () => briefPlaces.set(briefPlaces.get().filter((it) => it !== place));
+function addMiniPanelHost(place: HTMLDivElement) {
+  miniPanelHosts.set([...miniPanelHosts.get(), place]);
+  return () => miniPanelHosts.set(miniPanelHosts.get().filter((it) => it !== place));
 }
 
 /** Shows an activity in which this page takes part. The panel stays above the conversation, whichever pool is open. */
@@ -60,8 +60,8 @@ export function LivePanel(props: {
   readonly children?: ReactNode;
 }) {
   const { title, brief } = props;
-  const panel = useFocusHandedOn();
-  const place = useObservable(briefPlaces).at(-1);
+  const panel = useRefocusOnUnmount();
+  const place = useObservable(miniPanelHosts).at(-1);
   // The panel takes the focus if the button that opened the panel has disappeared.
   useEffect(() => {
     if (isFocusLost()) panel.current?.focus();
@@ -76,14 +76,14 @@ export function LivePanel(props: {
         <div className="live-panel-controls">{props.controls}</div>
       </div>
       {props.children}
-      {place && brief && createPortal(<Brief title={title}>{brief}</Brief>, place)}
+      {place && brief && createPortal(<MiniPanel title={title}>{brief}</MiniPanel>, place)}
     </section>
   );
 }
 
-function Brief({ title, children }: { readonly title: string; readonly children: ReactNode }) {
+function MiniPanel({ title, children }: { readonly title: string; readonly children: ReactNode }) {
   return (
-    <section className="live-brief" aria-label={title} ref={useFocusHandedOn()}>
+    <section className="live-brief" aria-label={title} ref={useRefocusOnUnmount()}>
       <p>{title}</p>
       {children}
     </section>
@@ -94,7 +94,7 @@ function Brief({ title, children }: { readonly title: string; readonly children:
  * Returns a ref for an element. If the element is unmounted while it contains the focus, the focus moves to the open
  * dialog or a visible pane.
  */
-export function useFocusHandedOn<Kind extends HTMLElement = HTMLElement>() {
+export function useRefocusOnUnmount<Kind extends HTMLElement = HTMLElement>() {
   const element = useRef<Kind>(null);
   useLayoutEffect(() => {
     const { current } = element;

@@ -41,7 +41,7 @@ export async function fileToSend(file: File): Promise<File> {
 }
 
 /** Returns the files that may still contain a location. The person must be asked before these files are sent. */
-export async function unsureAmong(files: readonly File[]): Promise<readonly File[]> {
+export async function filesWithPossibleLocation(files: readonly File[]): Promise<readonly File[]> {
   const unsure: File[] = [];
   for (const file of files) {
     if (!keepsLocation.has(file) && (await findLocation(file)).rest === 'unsure') unsure.push(file);

@@ -60,7 +60,7 @@ function Menu({
   const actions = all.filter(({ isRare = false }) => isRare === showsRare);
   return (
     <Popup title={t(showsRare ? 'moreActions' : 'actions')} beside={beside} onClose={onClose}>
-      {isTouchScreen() && <About entry={entry} />}
+      {isTouchScreen() && <MessageExcerpt entry={entry} />}
       {actions.map(({ name, InMenu }) => InMenu && <InMenu key={name} entry={entry} />)}
       <div className="popup-choices">
         {actions.map(({ name, Icon, label }) => (
@@ -94,7 +94,7 @@ export function ConfirmAtMessage(
   const { busy, error, run } = useAction();
   return (
     <Dialog title={props.title} onClose={props.onClose}>
-      <About entry={props.entry} />
+      <MessageExcerpt entry={props.entry} />
       <p>{props.effect}</p>
       {error !== undefined && <Failure error={error} />}
       <div className="dialog-actions">
@@ -114,7 +114,7 @@ export function ConfirmAtMessage(
 }
 
 /** Shows the message's author and beginning, because a dialog may cover the message. */
-function About({ entry }: { readonly entry: Message }) {
+function MessageExcerpt({ entry }: { readonly entry: Message }) {
   return (
     <p className="quoted-line soft">
       <span>

@@ -47,7 +47,7 @@ export function albumKey(entry: Entry): string | undefined {
  * Guesses the album of a file whose album relation has not arrived yet, which takes a moment. If the previous entry
  * belongs to an incomplete album, the file is shown in that album.
  */
-function continuedKey(entry: Entry, before: Entry | undefined): string | undefined {
+function guessedAlbumKey(entry: Entry, before: Entry | undefined): string | undefined {
   if (entry.kind !== 'file' || entry.preview || before?.kind !== 'file' || !before.album)
     return undefined;
   const { album } = before;
@@ -66,7 +66,7 @@ const rows = new WeakMap<Message, Album>();
 export function withAlbums(entries: readonly Entry[]): readonly Entry[] {
   const albums = new Map<string, FileEntry[]>();
   for (const [at, entry] of entries.entries()) {
-    const key = albumKey(entry) ?? continuedKey(entry, entries[at - 1]);
+    const key = albumKey(entry) ?? guessedAlbumKey(entry, entries[at - 1]);
     if (key === undefined || entry.kind !== 'file') continue;
     if (albums.get(key)?.push(entry) === undefined) albums.set(key, [entry]);
   }

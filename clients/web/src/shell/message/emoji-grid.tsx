@@ -2,7 +2,7 @@
 
 import { asEmoji } from '@rockpool/client-core';
 import { useState } from 'react';
-import { keepIfPossible, pageStorage } from '../../platform/adapters/borrowed-computer.ts';
+import { pageStorage, storeIfPossible } from '../../platform/adapters/borrowed-computer.ts';
 import '../../ui/popup.css';
 
 export function EmojiGrid(props: {
@@ -40,7 +40,7 @@ function offeredEmoji(count = COMMON.length): readonly string[] {
 
 export function rememberEmoji(emoji: string): void {
   const recent = [...new Set([emoji, ...recentEmoji()])].slice(0, RECENT_MAX);
-  keepIfPossible(KEY, recent.join(' '));
+  storeIfPossible(KEY, recent.join(' '));
 }
 
 function recentEmoji(): readonly string[] {

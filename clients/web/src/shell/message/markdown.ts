@@ -28,19 +28,19 @@ const NUMBER = /^([1-9]\d{0,2})\. (?=\S)/;
 const INDENTED = /^(?: {2}|\t)/;
 
 const CODE = /(?<!`)(?<ticks>```|`)(?<code>[^`]+)\k<ticks>(?!`)/u;
-const FIRST = /[\p{L}\p{N}\p{So}\p{Sc}@#`"“„«¿¡]/u.source;
+const FIRST_MARKED_CHARACTER = /[\p{L}\p{N}\p{So}\p{Sc}@#`"“„«¿¡]/u.source;
 const UNSPACED = String.raw`\p{scx=Han}\p{scx=Hira}\p{scx=Kana}`;
 /**
  * Asterisks must open before a word and close after a word. Chinese and Japanese characters count as word boundaries,
  * because those languages have no spaces between words.
  */
-const STARS = String.raw`(?<=^|[\s("“„«${UNSPACED}])(?<stars>\*\*?)(?<starred>(?:(?<=\*\*)(?:_|~~))?${FIRST}[^*]*)(?<![\s/(])\k<stars>(?=$|[\s).,:;!?"“”»…，！？${UNSPACED}])`;
+const STARS = String.raw`(?<=^|[\s("“„«${UNSPACED}])(?<stars>\*\*?)(?<starred>(?:(?<=\*\*)(?:_|~~))?${FIRST_MARKED_CHARACTER}[^*]*)(?<![\s/(])\k<stars>(?=$|[\s).,:;!?"“”»…，！？${UNSPACED}])`;
 /**
  * Underscores and tildes also occur in names and URLs, so they count as markup only next to a space, and never at the
  * end of a URL.
  */
-const LINES = String.raw`(?<=(?:^|\s)[("“„«]{0,2})(?<line>_|~~)(?<lined>(?:\*\*)?${FIRST}(?:(?!\k<line>).)*)(?<![\s/(])\k<line>(?=[).,:;!?"“”»…]{0,4}(?:\s|$))(?<!(?:://|www\.)\S*)`;
-const MARKED = new RegExp(`${CODE.source}|${STARS}|${LINES}`, 'gu');
+const UNDERSCORES_OR_TILDES = String.raw`(?<=(?:^|\s)[("“„«]{0,2})(?<line>_|~~)(?<lined>(?:\*\*)?${FIRST_MARKED_CHARACTER}(?:(?!\k<line>).)*)(?<![\s/(])\k<line>(?=[).,:;!?"“”»…]{0,4}(?:\s|$))(?<!(?:://|www\.)\S*)`;
+const MARKED = new RegExp(`${CODE.source}|${STARS}|${UNDERSCORES_OR_TILDES}`, 'gu');
 
 interface Found {
   readonly block: Block;
@@ -159,7 +159,7 @@ export function proseOf(parts: readonly (Block | Span)[]): string[] {
 }
 
 /** Returns a text without its Markdown markup, for places that show only one line of it. */
-export function withoutMarks(text: string): string {
+export function withoutMarkup(text: string): string {
   const join = (parts: readonly (Block | Span)[], gap: string): string =>
     parts
       .map((part) => {

@@ -20,7 +20,7 @@ import { PersonName } from '../../ui/person-name.tsx';
 import { timeInWords } from '../../ui/words.ts';
 import type { RowFacts } from '../conversation/row-facts.ts';
 import { type Message, whisperedTo } from '../rights.ts';
-import { drawAll, useSlots } from '../slots.ts';
+import { renderSlot, useSlots } from '../slots.ts';
 import { messageTraits } from '../traits.ts';
 import { ActionBar } from './action-menu.tsx';
 import { foldedText } from './folded-text.ts';
@@ -76,7 +76,7 @@ export function MessageRow(props: MessageRowProps) {
           {entry.replyTo && <QuoteLine quote={entry.replyTo} isTabStop={isTabStop} />}
           <Content {...props} />
         </div>
-        {drawAll(messageParts, { entry, tabIndex })}
+        {renderSlot(messageParts, { entry, tabIndex })}
         {mark !== undefined && props.isStatusSpelled && (
           <p className="entry-delivery-words soft small">{statusWords}</p>
         )}
@@ -115,7 +115,7 @@ function Heading(props: MessageRowProps & { readonly namesAuthor: boolean }) {
 function Content(props: MessageRowProps) {
   const { entry, isTabStop } = props;
   const { messageBodies } = useSlots();
-  const mark = <Stamp {...props} />;
+  const mark = <TimeAndStatus {...props} />;
   const text = entry.kind === 'text' ? <Text {...{ entry, isTabStop, mark }} /> : undefined;
   const Body = messageBodies.find(({ takes }) => takes(entry))?.Body;
   const plain = entry.kind === 'file' ? <p className="entry-text">{fileName(entry)}</p> : text;
@@ -189,7 +189,7 @@ const STATUS_ICONS = {
  * Shows the time and, for the person's own message, the delivery status. The status icon opens the details. It is not a
  * tab stop, because the message's menu has the details too.
  */
-function Stamp({ entry, isTabStop, mark, statusWords, isStatusSpelled }: MessageRowProps) {
+function TimeAndStatus({ entry, isTabStop, mark, statusWords, isStatusSpelled }: MessageRowProps) {
   const { run } = useMessageContext();
   const showDetails = ({ currentTarget }: MouseEvent<HTMLElement>) =>
     run('details', entry, currentTarget);

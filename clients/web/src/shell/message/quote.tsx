@@ -9,10 +9,10 @@ import { shownName } from '../../ui/distinct-name.ts';
 import { fileName } from '../../ui/file-name.ts';
 import { isVoice, previewKind } from '../pictures/preview-kind.ts';
 import type { Message } from '../rights.ts';
-import { drawAll, useSlots } from '../slots.ts';
+import { renderSlot, useSlots } from '../slots.ts';
 import { messageTraits, textWords } from '../traits.ts';
 import { isAlbum } from './albums.ts';
-import { withoutMarks } from './markdown.ts';
+import { withoutMarkup } from './markdown.ts';
 import { useMessageContext } from './message-context.ts';
 import { t } from './texts.ts';
 
@@ -22,7 +22,7 @@ const BEGINNING_CHARACTERS = 200;
 export function beginningOf(entry: Message): string {
   const { words } = messageTraits(entry);
   if (words !== undefined) return words;
-  if (entry.kind === 'text') return withoutMarks(entry.text).slice(0, BEGINNING_CHARACTERS);
+  if (entry.kind === 'text') return withoutMarkup(entry.text).slice(0, BEGINNING_CHARACTERS);
   if (isVoice(entry)) return t('voiceMessage');
   return isAlbum(entry) ? picturesInWords(entry.files) : fileName(entry);
 }
@@ -67,7 +67,7 @@ export function QuoteLine(props: { readonly quote: Quote; readonly isTabStop: bo
       onClick={jump}
     >
       {icon}
-      {kind === 'file' && !isBlocked && drawAll(quoteParts, { entryId })}
+      {kind === 'file' && !isBlocked && renderSlot(quoteParts, { entryId })}
       {isBlocked ? (
         <i>{t('quote.blocked')}</i>
       ) : (
@@ -75,7 +75,7 @@ export function QuoteLine(props: { readonly quote: Quote; readonly isTabStop: bo
           <span>
             <bdi className="entry-quote-author">{shownName(author)}</bdi>:
           </span>{' '}
-          <bdi>{kind === 'text' ? (textWords(text) ?? withoutMarks(text)) : text}</bdi>
+          <bdi>{kind === 'text' ? (textWords(text) ?? withoutMarkup(text)) : text}</bdi>
         </span>
       )}
     </a>

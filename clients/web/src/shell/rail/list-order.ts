@@ -22,7 +22,7 @@ export function inListOrder<Pool extends Dated>(pools: readonly Pool[]): readonl
 }
 
 /** Adds placeholder `rows` to the list, for pools that a new device has not downloaded. "My devices" stays first. */
-export function withAwaited(
+export function withPlaceholderRows(
   listed: readonly PoolView[],
   ownId: string | undefined,
   rows: readonly PoolView[],
@@ -45,7 +45,7 @@ function newestMs(pool: Dated): number {
  * A request for a private chat arrives as an entry in a pool that both people share. Returns the pool without those
  * entries, because each request has its own row in the list.
  */
-export function withoutRequests(pool: PoolView): PoolView {
+export function withoutChatRequests(pool: PoolView): PoolView {
   const ids = poolTraits(pool).listedApart ?? [];
   if (ids.length === 0) return pool;
   const isOfPool = ({ id }: Entry) => !ids.includes(id);

@@ -16,7 +16,7 @@ import { ErrorBoundary } from '../../ui/error-boundary.tsx';
 import { PoolAvatar } from '../../ui/pool-avatar.tsx';
 import { poolName } from '../../ui/pool-name.ts';
 import { isPresent } from '../../ui/presence.ts';
-import { useLasting } from '../../ui/use-lasting.ts';
+import { useSteadyUnreadCount } from '../../ui/use-lasting.ts';
 import { ONE_PANE, useMediaQuery, useZone } from '../../ui/use-screen.ts';
 import { dateInWords, shortTimeInWords } from '../../ui/words.ts';
 import { changeInWords } from '../conversation/change-in-words.ts';
@@ -26,10 +26,10 @@ import { hasPart, isAlbum, unreadRows, withAlbums } from '../message/albums.ts';
 import { beginningOf, picturesInWords } from '../message/quote.tsx';
 import { isPicture } from '../pictures/preview-kind.ts';
 import { isFullDevice } from '../rights.ts';
-import { drawAll, useSlots } from '../slots.ts';
+import { renderSlot, useSlots } from '../slots.ts';
 import { messageTraits, poolTraits } from '../traits.ts';
 import { useTouch } from '../use-touch.ts';
-import { withAwaited, withoutRequests } from './list-order.ts';
+import { withoutChatRequests, withPlaceholderRows } from './list-order.ts';
 import { ServerStatus } from './server-status.tsx';
 import { useFirstRows } from './use-first-rows.ts';
 import './pool-rail.css';
@@ -52,7 +52,7 @@ export function PoolRail(props: {
   const Pane = isOnlyPane ? 'main' : 'nav';
   const [showsArchived, setShowsArchived] = useState(false);
   const awaited = awaitedRows.flatMap((rowsOf) => rowsOf(view));
-  const rows = withAwaited(props.pools, view.ownPool?.id, awaited);
+  const rows = withPlaceholderRows(props.pools, view.ownPool?.id, awaited);
   const today = `${new Date().toDateString()} ${useZone()}`;
   const archived = rows.filter(({ listPlace }) => listPlace === 'archived');
   const menuHandlers = useMenuHandlers();
@@ -66,7 +66,7 @@ export function PoolRail(props: {
       data-asleep={pool.isAsleep}
       {...(pool !== view.ownPool && pool.members.length > 0 && menuHandlers(pool.id))}
     >
-      <KeptItem
+      <MemoizedPoolItem
         pool={pool}
         isOwn={pool.id === view.ownPool?.id}
         draft={props.draftOf(pool.id)}
@@ -80,7 +80,7 @@ export function PoolRail(props: {
     <Pane className="pool-rail" aria-label={t('pools')}>
       <RailHead isOnlyPane={isOnlyPane} />
       <ul className="pool-rail-list">
-        {drawAll(railRows, { pools: props.pools })}
+        {renderSlot(railRows, { pools: props.pools })}
         {usual.slice(0, count).map(itemOf)}
         {archived.length > 0 && (
           <li>
@@ -93,7 +93,7 @@ export function PoolRail(props: {
               <Archive aria-hidden="true" />
               <span className="pool-rail-newest">{t('archived', { count: archived.length })}</span>
               <Unread
-                count={archived.reduce((sum, it) => sum + unreadRows(withoutRequests(it)), 0)}
+                count={archived.reduce((sum, it) => sum + unreadRows(withoutChatRequests(it)), 0)}
               />
             </button>
           </li>
@@ -112,9 +112,9 @@ export function PoolRail(props: {
         </button>
       )}
       {props.bars}
-      {drawAll(railBanners, { pools: props.pools })}
+      {renderSlot(railBanners, { pools: props.pools })}
       <footer className="pool-rail-foot">
-        {drawAll(railFoot, {})}
+        {renderSlot(railFoot, {})}
         <div className="pool-rail-me">
           {view.me !== undefined && (
             <button
@@ -161,7 +161,7 @@ function RailHead({ isOnlyPane }: { readonly isOnlyPane: boolean }) {
     <header className="pool-rail-head">
       <img src="/icon.svg" alt="" width="28" height="28" />
       {isOnlyPane ? <h1>Rockpool</h1> : <strong>Rockpool</strong>}
-      {drawAll(railButtons, {})}
+      {renderSlot(railButtons, {})}
       <IconButton
         label={t('searchAll')}
         icon={<Search />}
@@ -223,12 +223,12 @@ export function PoolItem(props: {
   readonly onOpen: (poolId: Id) => void;
 }) {
   const { isOwn } = props;
-  const pool = withoutRequests(props.pool);
+  const pool = withoutChatRequests(props.pool);
   const draft = props.draft.trim().slice(0, DRAFT_CHARACTERS_MAX);
   const newest = pool.entries.findLast(
     (it) => !isMinorChange(it) && pool.ignored[it.author.userId]?.how !== 'blocked',
   );
-  const unread = useLasting(unreadRows(pool), props.active);
+  const unread = useSteadyUnreadCount(unreadRows(pool), props.active);
   const live = useSlots()
     .railLines.map((lineOf) => lineOf(pool))
     .find(Boolean);
@@ -268,7 +268,7 @@ export function PoolItem(props: {
   );
 }
 
-const KeptItem = memo(function KeptItem(props: ComponentProps<typeof PoolItem>) {
+const MemoizedPoolItem = memo(function MemoizedPoolItem(props: ComponentProps<typeof PoolItem>) {
   return (
     <ErrorBoundary subject={props.pool} fallback={<PoolItem {...props} omitsNewest />}>
       <PoolItem {...props} />

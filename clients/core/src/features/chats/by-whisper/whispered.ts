@@ -3,17 +3,17 @@
 
 import { succeeded } from '../../../base/result.ts';
 import type { FeatureContext } from '../../../engine/context.ts';
-import type { Acted } from '../../../engine/feature.ts';
+import type { AsyncActionResult } from '../../../engine/feature.ts';
 import type { Message } from '../../../pool/relations/aggregate-entry.ts';
 import type { SendOptions } from '../../../pool/write-message.ts';
-import { recordPlace } from '../../../records/logs/entry-id.ts';
+import { positionOfEntry } from '../../../records/logs/entry-id.ts';
 import type { Id } from '../../../view/entries.ts';
 import type { MemberView } from '../../../view/pool.ts';
 import type { Chat, OpenChat } from '../chat-list.ts';
 import { whisperInvite } from '../membership.ts';
 import { copyOf } from './copies.ts';
 
-type Whisper = Awaited<Acted<{ readonly poolId: Id; readonly options: SendOptions }>>;
+type Whisper = Awaited<AsyncActionResult<{ readonly poolId: Id; readonly options: SendOptions }>>;
 
 export function joinsOnRequest(partner: MemberView | undefined): boolean {
   return partner?.devices.some(({ lacks }) => lacks?.includes('chats')) === true;
@@ -60,7 +60,7 @@ export function uncopiedIn(
   poolId: Id,
 ): readonly Id[] {
   const isCopied = (whisper: Message) => {
-    const [logKey, seq] = recordPlace(copyOf(main.copies, whisper)?.copyId ?? '');
+    const [logKey, seq] = positionOfEntry(copyOf(main.copies, whisper)?.copyId ?? '');
     return seq < (openPools.get(main.openPool.id)?.logs.log(logKey)?.length ?? 0);
   };
   return threads

@@ -9,7 +9,7 @@ import { namespacesOf } from '../../../mailbox/pool-namespaces.ts';
 import { NotNow, Task } from '../../../mailbox/task.ts';
 import type { OpenPool } from '../../../pool/open-pool.ts';
 import { deviceOf, type StoredRecord } from '../../../records/logs/device-log.ts';
-import { entryId, recordPlace } from '../../../records/logs/entry-id.ts';
+import { entryId, positionOfEntry } from '../../../records/logs/entry-id.ts';
 import { secondBodyOf } from '../../../records/logs/second-body.ts';
 import type { RecordReader } from '../../../records/readers.ts';
 import type { packBundle } from '../bundle-file.ts';
@@ -56,9 +56,9 @@ export class BackupBundles implements RecordReader {
    * listing lacks them, because others may have been uploaded since.
    */
   #knownAtLastListing = new WeakSet<BackupBundle>();
-  readonly #sought = new WeakSet<BackupBundle>();
+  readonly #recordsLookedUp = new WeakSet<BackupBundle>();
   /** The set has the names (hex) of the uploads that may still be resumed. */
-  readonly #begun = new Set<string>();
+  readonly #resumableUploads = new Set<string>();
   readonly #ending: Task;
 
   constructor(openPool: OpenPool, records: FolderRecords, changed: () => void) {
@@ -67,7 +67,7 @@ export class BackupBundles implements RecordReader {
     this.#changed = changed;
     this.#backup = namespacesOf(openPool).backup;
     this.streams = new EncryptedBundles(openPool, this.#backup.backupSync.files.namespace);
-    this.#ending = new Task(openPool.scope, () => this.#dropEnded());
+    this.#ending = new Task(openPool.scope, () => this.#dropExpired());
   }
 
   /** Returns whether the pool backup is turned on. */
@@ -146,7 +146,7 @@ export class BackupBundles implements RecordReader {
     const found = [...this.#known.values()].filter(
       (it) =>
         (folder ?? it.folder) === it.folder &&
-        !this.#openPool.logs.isUnconfirmed(recordPlace(it.id)),
+        !this.#openPool.logs.isUnconfirmed(positionOfEntry(it.id)),
     );
     return [...new Map(found.map((it) => [it.key, it])).values()].sort(
       (a, b) => a.timeMs - b.timeMs,
@@ -201,7 +201,7 @@ export class BackupBundles implements RecordReader {
    * expire in this pool, only the backup's `headers` layer counts, because the other layers are deleted in time.
    */
   isNamed({ id }: BackupBundle): boolean {
-    const [[log, seq], { logs, rules }] = [recordPlace(id), this.#openPool];
+    const [[log, seq], { logs, rules }] = [positionOfEntry(id), this.#openPool];
     const ranges = this.#backup.components.index
       .ofLog(log)
       .filter(({ layer }) => layer === 'headers' || rules.current.keptDays === 0)
@@ -216,8 +216,8 @@ export class BackupBundles implements RecordReader {
    * from its author would otherwise seem to be missing from the backup for some seconds.
    */
   listRecords(bundles: readonly BackupBundle[]): void {
-    const fresh = bundles.filter((it) => !this.isOwn(it) && !this.#sought.has(it));
-    for (const bundle of fresh) this.#sought.add(bundle);
+    const fresh = bundles.filter((it) => !this.isOwn(it) && !this.#recordsLookedUp.has(it));
+    for (const bundle of fresh) this.#recordsLookedUp.add(bundle);
     if (fresh.length > 0) this.#backup.backupSync.tasks.read.runAfter(IN_BACKUP.soonMs);
   }
 
@@ -243,7 +243,7 @@ export class BackupBundles implements RecordReader {
 
   cut(logKey: string, length: number): void {
     for (const id of this.#known.keys()) {
-      const [log, seq] = recordPlace(id);
+      const [log, seq] = positionOfEntry(id);
       if (log === logKey && seq >= length && this.#known.delete(id)) this.#changed();
     }
   }
@@ -252,13 +252,13 @@ export class BackupBundles implements RecordReader {
     const { random } = this.#openPool.deps.platform;
     const name = concatBytes(this.#namePrefix, random.bytes(RANDOM_BYTES));
     const upload = earlier ?? { name, secret: random.bytes(SECRET_BYTES) };
-    this.#begun.add(toHex(upload.name));
+    this.#resumableUploads.add(toHex(upload.name));
     return upload;
   }
 
   /** The next `dropUnfinished` deletes the items that the upload has already stored. */
   giveUp({ name }: Upload): void {
-    this.#begun.delete(toHex(name));
+    this.#resumableUploads.delete(toHex(name));
   }
 
   /** Uploads the bundle and only then writes its record, so that no record refers to an incomplete bundle. */
@@ -295,14 +295,14 @@ export class BackupBundles implements RecordReader {
       ({ id, account, name }) =>
         equalBytes(name.subarray(0, DEVICE_BYTES), this.#namePrefix) &&
         equalBytes(account, self.user[1]) &&
-        !(named.has(id) || this.#begun.has(toHex(name))),
+        !(named.has(id) || this.#resumableUploads.has(toHex(name))),
     );
     if (unfinished.length > 0) await namespace.dropStreams(unfinished);
   }
 
   /** Deletes the bundles that `#expiredBundles` finds. Called whenever the pool may have changed. */
   check(): void {
-    if (!this.#ending.isPending && this.#ended().length > 0) void this.#ending.run();
+    if (!this.#ending.isPending && this.#expiredBundles().length > 0) void this.#ending.run();
   }
 
   get #namePrefix(): Bytes {
@@ -310,7 +310,7 @@ export class BackupBundles implements RecordReader {
   }
 
   /** [FOLD-23] Returns the bundles to delete because their folder's backup was turned off over `endedMs` ago. */
-  #ended(): readonly BackupBundle[] {
+  #expiredBundles(): readonly BackupBundle[] {
     if (this.#known.size === 0 || !this.isReachable || !this.isRead || !this.#records.mayWrite)
       return [];
     const beforeMs = this.#openPool.deps.session.nowMs() - IN_BACKUP.endedMs;
@@ -319,8 +319,8 @@ export class BackupBundles implements RecordReader {
     );
   }
 
-  async #dropEnded(): Promise<void> {
-    const ended = this.#ended();
+  async #dropExpired(): Promise<void> {
+    const ended = this.#expiredBundles();
     if (ended.length > 0) await this.drop(ended);
   }
 }

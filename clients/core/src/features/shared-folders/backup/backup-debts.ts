@@ -3,8 +3,13 @@
 
 import type { Bytes } from '@rockpool/protocol';
 import { BUNDLE_BATCHES_MAX } from '@rockpool/protocol/limits';
-import { LINE_BYTES, packedBytesOf } from '../bundle-file.ts';
-import { type Debt, debtsOf, type Items, isLacked } from '../folder-index/backup-plan.ts';
+import { MANIFEST_ENTRY_BYTES, packedBytesOf } from '../bundle-file.ts';
+import {
+  type Items,
+  isLacked,
+  type PendingUpload,
+  pendingUploadsOf,
+} from '../folder-index/backup-plan.ts';
 import type { Version } from '../folder-index/folder-index.ts';
 import { MatchingPaths } from '../folder-index/matching-paths.ts';
 import { IN_BACKUP, MANIFEST_BYTES_MAX } from '../limits.ts';
@@ -13,16 +18,19 @@ import type { Copy } from './copy.ts';
 import type { StoredFolder } from './stored-folder.ts';
 
 /** A bundle with a single file is at most this much larger than the packed file. */
-const OVERHEAD_BYTES = 4 * LINE_BYTES;
+const OVERHEAD_BYTES = 4 * MANIFEST_ENTRY_BYTES;
 
-export class BackupDebts {
+export class PendingUploads {
   readonly #backup: BackupBundles;
   readonly #stored: StoredFolder;
   readonly #copy: Copy;
   readonly #lacked: MatchingPaths;
   /** The keys of the bundles that the backup had when `#lacked` was last computed. */
   #compared: readonly string[] = [];
-  readonly #known = new WeakMap<object, { revision: string; debts: ReadonlyMap<string, Debt> }>();
+  readonly #known = new WeakMap<
+    object,
+    { revision: string; debts: ReadonlyMap<string, PendingUpload> }
+  >();
 
   constructor(backup: BackupBundles, stored: StoredFolder, copy: Copy) {
     this.#backup = backup;
@@ -32,14 +40,14 @@ export class BackupDebts {
   }
 
   /** Returns what must still be uploaded, keyed by batch id. */
-  owed(): ReadonlyMap<string, Debt> {
+  owed(): ReadonlyMap<string, PendingUpload> {
     return this.#against(this.#stored.items());
   }
 
   /**
    * Like `owed`, but includes uploaded bundles whose records the backup lacks, since a new device cannot find those.
    */
-  unsafe(): ReadonlyMap<string, Debt> {
+  unsafe(): ReadonlyMap<string, PendingUpload> {
     const unnamed = this.unnamed();
     if (unnamed.length === 0) return this.owed();
     return this.#against(this.#stored.items(unnamed));
@@ -62,7 +70,7 @@ export class BackupDebts {
   /** Returns the ids of the batches for which the batch itself or one of its files can be uploaded. */
   sendable(): ReadonlySet<string> {
     const there = this.#stored.items();
-    const mayGo = ([id, { files }]: readonly [string, Debt]) =>
+    const mayGo = ([id, { files }]: readonly [string, PendingUpload]) =>
       this.#isOwed(id, there) || [...files.values()].some((it) => this.fits(it));
     return new Set([...this.owed()].filter(mayGo).map(([id]) => id));
   }
@@ -74,7 +82,7 @@ export class BackupDebts {
   pack(ids: readonly string[], usualBytes: number) {
     const [batches, files, owed] = [[] as Bytes[], new Map<string, number>(), this.owed()];
     let [bytes, manifestBytes, freeBytes] = [
-      2 * LINE_BYTES,
+      2 * MANIFEST_ENTRY_BYTES,
       0,
       this.#backup.lastFreeBytes ?? Infinity,
     ];
@@ -93,12 +101,14 @@ export class BackupDebts {
     for (const id of [...ids.filter((it) => !large.has(it)), ...large]) {
       for (const [hash, size] of owed.get(id)?.files ?? []) {
         if (files.has(hash) || !this.fits(size, freeBytes)) continue;
-        if (!takes(packedBytesOf(size), LINE_BYTES)) return { batches, files, isFull: true };
+        if (!takes(packedBytesOf(size), MANIFEST_ENTRY_BYTES))
+          return { batches, files, isFull: true };
         files.set(hash, size);
         freeBytes -= packedBytesOf(size);
       }
       const batch = this.#isOwed(id, there) ? this.#copy.batch(id) : undefined;
-      if (batch && !takes(0, batch.length + LINE_BYTES)) return { batches, files, isFull: true };
+      if (batch && !takes(0, batch.length + MANIFEST_ENTRY_BYTES))
+        return { batches, files, isFull: true };
       if (batch) batches.push(batch);
     }
     return { batches, files, isFull: false };
@@ -108,10 +118,10 @@ export class BackupDebts {
     return !there.has(batch) && this.#copy.has(batch);
   }
 
-  #against(there: Items): ReadonlyMap<string, Debt> {
+  #against(there: Items): ReadonlyMap<string, PendingUpload> {
     const [revision, known] = [this.#copy.revision(), this.#known.get(there)];
     if (known?.revision === revision) return known.debts;
-    const debts = debtsOf(this.#lackedVersions(), there, this.#copy);
+    const debts = pendingUploadsOf(this.#lackedVersions(), there, this.#copy);
     this.#known.set(there, { revision, debts });
     return debts;
   }

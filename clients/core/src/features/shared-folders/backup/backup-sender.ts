@@ -16,9 +16,9 @@ import { type BundleContent, packBundle, unpackBundle } from '../bundle-file.ts'
 import { itemsOf } from '../folder-index/backup-plan.ts';
 import { IN_BACKUP, MANIFEST_BYTES_MAX } from '../limits.ts';
 import type { BackupBundle, Upload } from './backup-bundles.ts';
-import { BackupDebts } from './backup-debts.ts';
+import { PendingUploads } from './backup-debts.ts';
 import type { BackupDeps, Copy } from './copy.ts';
-import { BEGUN_ROW, type StoredFolder } from './stored-folder.ts';
+import { type StoredFolder, UPLOAD_STATE_KEY } from './stored-folder.ts';
 import { planTidying } from './tidying.ts';
 
 export const begunSchema = map({
@@ -30,14 +30,14 @@ export const begunSchema = map({
 });
 
 export class BackupSender {
-  readonly debts: BackupDebts;
+  readonly debts: PendingUploads;
   readonly #deps: BackupDeps;
   readonly #stored: StoredFolder;
   readonly #copy: Copy;
   /** The current upload is kept across network failures, so that a long upload resumes where it stopped. */
-  #begun: { readonly upload: Upload; readonly content: BundleContent } | undefined;
+  #currentUpload: { readonly upload: Upload; readonly content: BundleContent } | undefined;
   #hasResumed = false;
-  #hasRow = false;
+  #hasStoredUpload = false;
   #usualBytes = IN_BACKUP.usualBytes;
   #fullUntilMs = -Infinity;
   #tidiedMs = -Infinity;
@@ -48,11 +48,11 @@ export class BackupSender {
     this.#deps = deps;
     this.#stored = stored;
     this.#copy = copy;
-    this.debts = new BackupDebts(deps.backup, stored, copy);
+    this.debts = new PendingUploads(deps.backup, stored, copy);
   }
 
   get isUploading(): boolean {
-    return this.#begun !== undefined;
+    return this.#currentUpload !== undefined;
   }
 
   /** Returns whether the backup has refused an upload for lack of space. */
@@ -65,7 +65,7 @@ export class BackupSender {
     const { debts } = this;
     const due = () => this.#copy.due(debts.sendable());
     if (!this.#hasResumed) await this.#resume();
-    if (this.#begun === undefined) {
+    if (this.#currentUpload === undefined) {
       if (this.isRefused || due().length === 0) return false;
       await list();
       const { batches, files, isFull } = debts.pack(due(), this.#usualBytes);
@@ -73,7 +73,7 @@ export class BackupSender {
       const nowMs = Math.floor(this.#deps.openPool.deps.session.nowMs());
       this.#copy.onSending?.(isFull);
       this.#begin({ batches, files, times: batches.map(() => nowMs), get: this.#copy.get });
-      this.#remember();
+      this.#storeUploadState();
     }
     return this.#send();
   }
@@ -92,7 +92,7 @@ export class BackupSender {
       this.#replacedLost().length > 0;
     const isSettled = () =>
       this.debts.unnamed().length === 0 && stored.unread().every((it) => stored.isLost(it));
-    if (!isDue || this.#begun || !this.#hasResumed || !isSettled()) return false;
+    if (!isDue || this.#currentUpload || !this.#hasResumed || !isSettled()) return false;
     await list();
     const heads = new Map(await this.#copy.heads.list());
     const listed = stored.listed().filter((it) => backup.isNamed(it));
@@ -123,8 +123,8 @@ export class BackupSender {
   }
 
   close(): void {
-    if (this.#begun) this.#deps.backup.giveUp(this.#begun.upload);
-    this.#begun = undefined;
+    if (this.#currentUpload) this.#deps.backup.giveUp(this.#currentUpload.upload);
+    this.#currentUpload = undefined;
   }
 
   /**
@@ -143,19 +143,20 @@ export class BackupSender {
   }
 
   #begin(content: BundleContent, earlier?: Upload): void {
-    this.#begun = { upload: this.#deps.backup.begin(earlier), content };
+    this.#currentUpload = { upload: this.#deps.backup.begin(earlier), content };
   }
 
   /**
    * Stores the state of a large upload, so that it resumes after a restart. Otherwise a laptop on a slow connection
    * might never finish uploading a film.
    */
-  #remember(): void {
-    if (this.#begun === undefined) return;
-    const { head, size } = packBundle(this.#begun.content);
-    this.#hasRow = size >= IN_BACKUP.resumedBytes;
-    const row = this.#hasRow && encodeCbor({ v: 1, ...this.#begun.upload, head, size });
-    if (row) this.#copy.heads.put(BEGUN_ROW, row);
+  #storeUploadState(): void {
+    if (this.#currentUpload === undefined) return;
+    const { head, size } = packBundle(this.#currentUpload.content);
+    this.#hasStoredUpload = size >= IN_BACKUP.resumedBytes;
+    const row =
+      this.#hasStoredUpload && encodeCbor({ v: 1, ...this.#currentUpload.upload, head, size });
+    if (row) this.#copy.heads.put(UPLOAD_STATE_KEY, row);
   }
 
   async #resume(): Promise<void> {
@@ -167,7 +168,7 @@ export class BackupSender {
       (await unpackBundle({ size, read: async (at, length) => head.subarray(at, at + length) }));
     const owed = new Set([...this.debts.owed().values()].flatMap(({ files }) => [...files.keys()]));
     const hashes = [...(content?.files.keys() ?? [])];
-    [this.#hasResumed, this.#hasRow] = [true, row !== undefined];
+    [this.#hasResumed, this.#hasStoredUpload] = [true, row !== undefined];
     if (
       read?.ok &&
       content &&
@@ -183,13 +184,13 @@ export class BackupSender {
 
   #end(): void {
     this.close();
-    if (this.#hasRow) this.#copy.heads.put(BEGUN_ROW, undefined);
-    this.#hasRow = false;
+    if (this.#hasStoredUpload) this.#copy.heads.put(UPLOAD_STATE_KEY, undefined);
+    this.#hasStoredUpload = false;
   }
 
   /** Returns false if the backup has no space for the bundle. */
   async #send(): Promise<boolean> {
-    const [{ backup, openPool }, begun] = [this.#deps, this.#begun];
+    const [{ backup, openPool }, begun] = [this.#deps, this.#currentUpload];
     if (begun === undefined) return false;
     const file = packBundle(begun.content);
     try {

@@ -38,7 +38,7 @@ export class FolderBackup {
    */
   #nextListingMs: number | undefined;
   #isClosed = false;
-  #unnamedSinceMs: number | undefined;
+  #recordsMissingSinceMs: number | undefined;
   /** Whether the backup lacked records or space at the last `#write`. A change in either is reported to `#copy`. */
   #lastReportedState = '';
 
@@ -59,7 +59,7 @@ export class FolderBackup {
 
   get reading(): FolderBackupState['reading'] {
     const [{ records, openPool }, { stored }] = [this.#deps, this];
-    if (!this.#knowsAll || !this.#isReachable) return 'coming';
+    if (!this.#hasTriedAllBundles || !this.#isReachable) return 'coming';
     const senders = new Set(records.computersOf(this.#copy.id).map(({ device }) => device));
     const mayCome = (it: BackupBundle) =>
       !stored.isLost(it) || senders.has(openPool.members.newestId(it.device));
@@ -94,7 +94,7 @@ export class FolderBackup {
    * they are unknown.
    */
   lacked(): ReadonlySet<string> | undefined {
-    if (!this.isOn || !this.#knowsAll) return undefined;
+    if (!this.isOn || !this.#hasTriedAllBundles) return undefined;
     const debts = [...this.#sender.debts.unsafe()];
     return new Set(debts.flatMap(([id, { files }]) => [id, ...files.keys()]));
   }
@@ -158,7 +158,7 @@ export class FolderBackup {
   }
 
   /** Returns whether this device has listed the backup, and has read or tried to read every bundle of the folder. */
-  get #knowsAll(): boolean {
+  get #hasTriedAllBundles(): boolean {
     const isListed = this.#nextListingMs !== undefined && this.#deps.backup.isRead;
     return isListed && this.stored.unread().every((it) => this.stored.hasFailed(it));
   }
@@ -166,7 +166,7 @@ export class FolderBackup {
   #whyNotSent(): 'noRoom' | 'tooLarge' | undefined {
     const { debts, isRefused, isUploading } = this.#sender;
     if (isRefused) return 'noRoom';
-    if (isUploading || !this.#knowsAll || debts.sendable().size > 0) return undefined;
+    if (isUploading || !this.#hasTriedAllBundles || debts.sendable().size > 0) return undefined;
     const sizes = [...debts.owed().values()].flatMap(({ files }) => [...files.values()]);
     if (sizes.length === 0) return undefined;
     return sizes.some((it) => debts.fits(it, Infinity)) ? 'noRoom' : 'tooLarge';
@@ -221,7 +221,7 @@ export class FolderBackup {
       this.isOn &&
       this.#mayWrite &&
       this.#deps.backup.isReachable &&
-      this.#knowsAll &&
+      this.#hasTriedAllBundles &&
       this.#copy.mayWork(work);
     while (may('send') && (await sender.sendDue(this.#list))) this.#copy.onChanged(false);
     const isShort = may('send') && this.state()?.error === 'noRoom';
@@ -233,8 +233,10 @@ export class FolderBackup {
     this.#deps.backup.listRecords(unnamed);
     // The polling for missing records slows down over time, because it can last a day: a new member who gets no history
     // may not see other members' records in the backup for that long.
-    this.#unnamedSinceMs = isUnnamed ? (this.#unnamedSinceMs ?? scope.nowMs()) : undefined;
-    const pauseMs = (scope.nowMs() - (this.#unnamedSinceMs ?? 0)) / 4;
+    this.#recordsMissingSinceMs = isUnnamed
+      ? (this.#recordsMissingSinceMs ?? scope.nowMs())
+      : undefined;
+    const pauseMs = (scope.nowMs() - (this.#recordsMissingSinceMs ?? 0)) / 4;
     if (isUnnamed && !sender.isRefused)
       write.runAfter(Math.min(IN_BACKUP.pauseMs, Math.max(IN_BACKUP.soonMs, pauseMs)));
     if (`${isUnnamed} ${isShort}` !== this.#lastReportedState) this.#copy.onChanged(false);

@@ -20,7 +20,7 @@ import type { Copy } from './copy.ts';
 const HEADS_AT_ONCE = { count: 256, bytes: 4 * 2 ** 20 };
 
 /** The state of a large upload in progress is stored under this key, among the bundles' manifests in `Copy.heads`. */
-export const BEGUN_ROW = 'begun';
+export const UPLOAD_STATE_KEY = 'begun';
 
 export class StoredFolder {
   isLoaded = false;
@@ -35,7 +35,7 @@ export class StoredFolder {
   readonly #outranked: MatchingPaths;
   readonly #loads = new SerialQueue();
   /** The locally stored manifests whose bundles' records have not been read yet, by bundle key. */
-  #rows: Map<string, Bytes> | undefined;
+  #storedManifests: Map<string, Bytes> | undefined;
   /** The set has the keys of the bundles whose download failed, or whose batches cannot be accepted yet. */
   readonly #failed = new Set<string>();
   /** Caches the last two results of `items`. The map's key is the joined keys of a result's bundles. */
@@ -118,24 +118,26 @@ export class StoredFolder {
   }
 
   async #load(): Promise<void> {
-    if (this.#rows === undefined) {
-      this.#rows = new Map(await this.#copy.heads.list());
-      this.begunRow = this.#rows.get(BEGUN_ROW);
-      this.#rows.delete(BEGUN_ROW);
+    if (this.#storedManifests === undefined) {
+      this.#storedManifests = new Map(await this.#copy.heads.list());
+      this.begunRow = this.#storedManifests.get(UPLOAD_STATE_KEY);
+      this.#storedManifests.delete(UPLOAD_STATE_KEY);
     }
-    for (const bundle of this.#rows.size > 0 ? this.unread() : []) {
-      const head = this.#rows.get(bundle.key);
-      this.#rows.delete(bundle.key);
+    for (const bundle of this.#storedManifests.size > 0 ? this.unread() : []) {
+      const head = this.#storedManifests.get(bundle.key);
+      this.#storedManifests.delete(bundle.key);
       if (head) await this.track(bundle, head, true);
     }
     this.isLoaded = true;
     const known = new Set(this.all().map(({ key }) => key));
-    const stored = this.#bundles.isRead ? [...this.#read.keys(), ...this.#rows.keys()] : [];
+    const stored = this.#bundles.isRead
+      ? [...this.#read.keys(), ...this.#storedManifests.keys()]
+      : [];
     const gone = new Set(stored.filter((key) => !known.has(key)));
     this.#places.delete(gone);
     for (const key of gone) {
       this.#read.delete(key);
-      this.#rows.delete(key);
+      this.#storedManifests.delete(key);
       this.#copy.heads.put(key, undefined);
     }
   }

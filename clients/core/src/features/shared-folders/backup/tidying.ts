@@ -2,7 +2,7 @@
 
 import type { Bytes } from '@rockpool/protocol';
 import { BUNDLE_BATCHES_MAX } from '@rockpool/protocol/limits';
-import { type BundleContent, LINE_BYTES, packedBytesOf } from '../bundle-file.ts';
+import { type BundleContent, MANIFEST_ENTRY_BYTES, packedBytesOf } from '../bundle-file.ts';
 import { neededItems, sharesOf } from '../folder-index/backup-plan.ts';
 import { IN_BACKUP, MANIFEST_BYTES_MAX } from '../limits.ts';
 import type { BackupBundle } from './backup-bundles.ts';
@@ -33,14 +33,16 @@ export interface Tidying {
   readonly get: BundleContent['get'];
 }
 
-type Share = Awaited<ReturnType<typeof weigh>>[number];
+type Share = Awaited<ReturnType<typeof measureBundleUsage>>[number];
 
 /**
  * Returns the bundles to delete (`needless`), and the content of one new bundle that repacks others (`successor`). A
  * later call returns the repacked bundles as `needless`, once the backup has the new bundle's record.
  */
 export async function planTidying(tidying: Tidying) {
-  const shares = (await weigh(tidying)).filter(({ bundle }) => tidying.mayChange(bundle.of));
+  const shares = (await measureBundleUsage(tidying)).filter(({ bundle }) =>
+    tidying.mayChange(bundle.of),
+  );
   const needless = shares.filter(({ kept }) => kept.size === 0).map(({ bundle }) => bundle.of);
   const used = shares.filter(({ kept }) => kept.size > 0).sort((a, b) => a.keptBytes - b.keptBytes);
   const small = used.filter(({ bundle }) => bundle.of.size < IN_BACKUP.smallBytes);
@@ -49,10 +51,10 @@ export async function planTidying(tidying: Tidying) {
   const worn = used.filter(
     (it) => merged.includes(it) || it.keptBytes < NEEDED_SHARE_MIN * it.bytes,
   );
-  return { needless, successor: successorOf(worn, tidying) };
+  return { needless, successor: repackedContentOf(worn, tidying) };
 }
 
-async function weigh({ stored, bundles, inUse, sinceMs }: Tidying) {
+async function measureBundleUsage({ stored, bundles, inUse, sinceMs }: Tidying) {
   const opened = await Promise.all(
     bundles.map(async ([of, head]) => {
       const { dated, files } = await stored.unpackDated(of, head);
@@ -73,12 +75,12 @@ async function weigh({ stored, bundles, inUse, sinceMs }: Tidying) {
 /**
  * Packs what is still needed of the small or partly obsolete bundles in `worn` into one new bundle, as far as it fits.
  */
-function successorOf(worn: readonly Share[], { stored, bytesMax, get }: Tidying) {
+function repackedContentOf(worn: readonly Share[], { stored, bytesMax, get }: Tidying) {
   const [batches, times, files]: [Bytes[], number[], Map<string, number>] = [[], [], new Map()];
-  let [bytes, manifestBytes] = [LINE_BYTES, 0];
+  let [bytes, manifestBytes] = [MANIFEST_ENTRY_BYTES, 0];
   for (const { bundle, kept, keptBytes } of worn) {
     const dated = bundle.dated.filter(({ id }) => kept.has(id));
-    const lines = LINE_BYTES * kept.size;
+    const lines = MANIFEST_ENTRY_BYTES * kept.size;
     bytes += keptBytes + lines;
     manifestBytes += dated.reduce((sum, it) => sum + it.bytes.length, lines);
     const isOver =

@@ -7,7 +7,7 @@ import { FolderIndex, type Version } from './folder-index.ts';
 export type Items = Pick<ReadonlySet<string>, 'has'>;
 
 /** Describes what the backup lacks of one batch. */
-export interface Debt {
+export interface PendingUpload {
   /** Maps each file's hash to its size. */
   readonly files: Map<string, number>;
   /** Counts the changed paths, apart from directories, whose current state the backup lacks. */
@@ -37,12 +37,12 @@ export function isLacked(version: Version, there: Items): boolean {
  * Returns what the backup lacks, keyed by batch id. `there` has the backup's items, and `here` has the items that this
  * device can upload.
  */
-export function debtsOf(
+export function pendingUploadsOf(
   versions: Iterable<Version>,
   there: Items,
   here: Items,
-): ReadonlyMap<string, Debt> {
-  const debts = new Map<string, Debt>();
+): ReadonlyMap<string, PendingUpload> {
+  const debts = new Map<string, PendingUpload>();
   const isOwed = (item: string) => !there.has(item) && here.has(item);
   for (const version of versions) {
     const { batch, data, size, kind } = version;
@@ -96,7 +96,7 @@ export function isOutranked(index: FolderIndex, { kind, path, data }: Version): 
   return kind === 'file' && index.target(path)?.data !== data;
 }
 
-interface Weighed {
+interface WithItemSizes {
   /** Maps each item to its size in bytes. */
   readonly items: ReadonlyMap<string, number>;
 }
@@ -105,7 +105,7 @@ interface Weighed {
  * Returns the items and bytes that each bundle must keep. `bundles` must be sorted newest first. An item that is in
  * several bundles is always assigned to the newest, so that two devices cannot each delete a different copy of it.
  */
-export function sharesOf<P extends Weighed>(bundles: readonly P[], needed: Items) {
+export function sharesOf<P extends WithItemSizes>(bundles: readonly P[], needed: Items) {
   const seen = new Set<string>();
   return bundles.map((bundle) => {
     const kept = new Set([...bundle.items.keys()].filter((it) => needed.has(it) && !seen.has(it)));

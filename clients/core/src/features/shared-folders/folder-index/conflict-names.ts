@@ -2,7 +2,7 @@
 
 import { utf8 } from '@rockpool/protocol';
 import type { FolderChange, FolderContent } from '@rockpool/protocol/live';
-import { DELETED, type FolderIndex, isSameContent, overruling } from './folder-index.ts';
+import { DELETED, type FolderIndex, isSameContent, overridingChange } from './folder-index.ts';
 import { childOf, nameOf, parentOf } from './paths.ts';
 import { withCounter } from './version-vector.ts';
 
@@ -53,7 +53,7 @@ export function conflictCopyChanges(
   writer: number,
 ) {
   const deletion = { ...DELETED, path: file.path, vector: withCounter(file.vector, writer, 1) };
-  return [overruling(index, to, file, writer), deletion];
+  return [overridingChange(index, to, file, writer), deletion];
 }
 
 function shortened(text: string, bytesMax: number): string {

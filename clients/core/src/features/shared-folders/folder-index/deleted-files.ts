@@ -11,7 +11,7 @@ import { counterOf, sumOf } from './version-vector.ts';
 /** A version vector's counter or a `modifiedMs` counts as a timestamp only from this value on, which is in 2001. */
 const TIME_MS_MIN = 10 ** 12;
 /** Paths in one directory that were deleted within this time count as one deletion. */
-const TOGETHER_MS = 5_000;
+const SAME_DELETION_MS = 5_000;
 
 export interface Deletion {
   /** The path names a file, or a directory that was deleted as a whole. */
@@ -77,7 +77,7 @@ export class DeletedFiles {
   }
 
   #deletionOf(path: string, all: readonly Version[], deletedMs: number): Deletion {
-    const versions = all.filter((it) => Math.abs(this.#timeOf(it) - deletedMs) <= TOGETHER_MS);
+    const versions = all.filter((it) => Math.abs(this.#timeOf(it) - deletedMs) <= SAME_DELETION_MS);
     return { path, deletedMs, versions };
   }
 

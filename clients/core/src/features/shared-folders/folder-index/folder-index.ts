@@ -166,7 +166,7 @@ export function count(counts: IndexMap<number>, key: string, by: number): number
  * [FOLD-14] Returns a change that replaces the path's current version with `content`. `writer`, the id in the version
  * vector, must not have been used before, so that no later edit can supersede the change without having seen it.
  */
-export function overruling(
+export function overridingChange(
   index: FolderIndex,
   path: string,
   content: FolderContent,

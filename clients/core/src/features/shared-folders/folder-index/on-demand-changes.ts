@@ -3,12 +3,18 @@
 
 import { type FolderChange, type FolderContent, isFolderPath } from '@rockpool/protocol/live';
 import { numberedFileName, portableFileName } from '../../../base/text/safe-file-name.ts';
-import { DELETED, FOLDER, type FolderIndex, isSameContent, overruling } from './folder-index.ts';
+import {
+  DELETED,
+  FOLDER,
+  type FolderIndex,
+  isSameContent,
+  overridingChange,
+} from './folder-index.ts';
 import { childrenIn, versionsIn } from './listing.ts';
 import { ancestorsOf, childOf, isLitter, nameOf, parentOf } from './paths.ts';
 
 /** Returns a look-up of the directory's entries that ignores case and Unicode form, as some file systems do. */
-function namesakesIn(index: FolderIndex, directory: string, except?: string) {
+function nameLookupIn(index: FolderIndex, directory: string, except?: string) {
   const folded = (path: string) => path.normalize('NFC').toLowerCase();
   const others = childrenIn(index, directory).filter(({ path }) => path !== except);
   const taken = new Map(others.map(({ path }) => [folded(path), path]));
@@ -18,7 +24,7 @@ function namesakesIn(index: FolderIndex, directory: string, except?: string) {
   };
 }
 
-function isPossible(path: string): boolean {
+function isAllowedPath(path: string): boolean {
   return isFolderPath(path) && !isLitter(path);
 }
 
@@ -30,8 +36,13 @@ function isDirectory(index: FolderIndex, path: string): boolean {
  * Finds a path for `name`, adding a number if the name is in use. If one of the paths tried already has `content`, that
  * file is returned as `same`.
  */
-function placeFor(index: FolderIndex, directory: string, name: string, content?: FolderContent) {
-  const namesakeOf = namesakesIn(index, directory);
+function findFreePath(
+  index: FolderIndex,
+  directory: string,
+  name: string,
+  content?: FolderContent,
+) {
+  const namesakeOf = nameLookupIn(index, directory);
   const first = namesakeOf(childOf(directory, name));
   for (let number = 1; ; number++) {
     const path = childOf(directory, numberedFileName(name, number));
@@ -48,7 +59,7 @@ function placeFor(index: FolderIndex, directory: string, name: string, content?:
 function nameFor(index: FolderIndex, directory: string, name: string): string {
   const portable = portableFileName(name);
   if (portable === name || nameOf(name) !== name) return portable;
-  return namesakesIn(index, directory)(childOf(directory, name)) ? name : portable;
+  return nameLookupIn(index, directory)(childOf(directory, name)) ? name : portable;
 }
 
 export interface Addition {
@@ -72,13 +83,13 @@ export function adding(
   writer: number,
 ): readonly FolderChange[] | 'invalid' | 'unknown' | 'taken' {
   if (!isDirectory(index, directory)) return 'unknown';
-  const { path, first, same } = placeFor(
+  const { path, first, same } = findFreePath(
     index,
     directory,
     nameFor(index, directory, name),
     content,
   );
-  if (!isPossible(path)) return 'invalid';
+  if (!isAllowedPath(path)) return 'invalid';
   // A different file with the requested name is a name clash, even if a numbered copy already has the new content.
   const rival = first?.kind === 'file' && first !== same ? first : undefined;
   if (rival && ifTaken === 'refuse') return 'taken';
@@ -89,7 +100,7 @@ export function adding(
   // therefore starts afresh, because one that included the deletion would silently overwrite their file.
   if (!replaced && index.versions(path).some(({ batch }) => mayBeLost(batch)))
     return [{ ...content, path, vector: [[writer, 1]] }];
-  return [overruling(index, replaced?.path ?? path, { ...content, isExecutable }, writer)];
+  return [overridingChange(index, replaced?.path ?? path, { ...content, isExecutable }, writer)];
 }
 
 export function makingDirectory(
@@ -100,8 +111,10 @@ export function makingDirectory(
 ): readonly FolderChange[] | 'invalid' | 'unknown' | 'taken' {
   const path = childOf(directory, name);
   if (!isDirectory(index, directory)) return 'unknown';
-  if (!isPossible(path)) return 'invalid';
-  return namesakesIn(index, directory)(path) ? 'taken' : [overruling(index, path, FOLDER, writer)];
+  if (!isAllowedPath(path)) return 'invalid';
+  return nameLookupIn(index, directory)(path)
+    ? 'taken'
+    : [overridingChange(index, path, FOLDER, writer)];
 }
 
 export function deleting(
@@ -113,7 +126,7 @@ export function deleting(
   const versions = top === '' ? [] : [...versionsIn(index, top)];
   if (versions.length === 0) return 'unknown';
   const deletion = { ...DELETED, modifiedMs: nowMs };
-  return versions.map(({ path }) => overruling(index, path, deletion, writer));
+  return versions.map(({ path }) => overridingChange(index, path, deletion, writer));
 }
 
 /**
@@ -123,7 +136,7 @@ export function deleting(
 export function restoredPathOf(index: FolderIndex, top: string): (path: string) => string {
   const gone = [top, ...ancestorsOf(top)].findLast((it) => !isDirectory(index, it));
   if (gone === undefined) return (path) => path;
-  const to = placeFor(index, parentOf(gone), nameOf(gone)).path;
+  const to = findFreePath(index, parentOf(gone), nameOf(gone)).path;
   return (path) => to + path.slice(gone.length);
 }
 
@@ -137,10 +150,10 @@ export function renaming(
   const [deletions, to] = [deleting(index, top, writer), childOf(parentOf(top), name)];
   if (typeof deletions === 'string') return deletions;
   if (to === top) return [];
-  if (namesakesIn(index, parentOf(top), top)(to)) return 'taken';
+  if (nameLookupIn(index, parentOf(top), top)(to)) return 'taken';
   const moved = [...versionsIn(index, top)].map((version) =>
-    overruling(index, to + version.path.slice(top.length), version, writer),
+    overridingChange(index, to + version.path.slice(top.length), version, writer),
   );
-  if (!isPossible(to) || !moved.every(({ path }) => isFolderPath(path))) return 'invalid';
+  if (!isAllowedPath(to) || !moved.every(({ path }) => isFolderPath(path))) return 'invalid';
   return [...moved, ...deletions];
 }

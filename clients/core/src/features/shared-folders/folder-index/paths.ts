@@ -1,13 +1,13 @@
 // Provides helpers for paths in a shared folder. Names are separated by `/`, and the folder itself is the empty path.
 
 /** Matches the files that macOS, Windows, Linux desktops and office programs create in directories for their own use. */
-const LITTER =
+const SYSTEM_FILES =
   /(?:^|\/)(?:\.DS_Store|\._[^/]*|\.Spotlight-V100|\.fseventsd|\.Trashes|\.Trash-\d+|lost\+found|(?:eh)?thumbs\.db|desktop\.ini|\$RECYCLE\.BIN|System Volume Information|~\$[^/]*|~[^/]*\.tmp|\.~lock\.[^/]*#)(?:\/|$)/i;
 /**
  * Matches the settings, old versions, unfinished files and placeholders of Dropbox, Syncthing, Nextcloud, Google Drive
  * and iCloud.
  */
-const OF_SYNC_TOOLS =
+const SYNC_TOOL_FILES =
   /(?:^|\/)(?:\.dropbox(?:\.attr|\.cache)?|\.stfolder(?:\.removed-[^/]*)?|\.stignore|\.stversions|[.~]syncthing[.~][^/]*\.tmp|\.sync_[0-9a-f]+\.db(?:-shm|-wal)?|\.(?:next|own)cloudsync\.log|\.tmp\.drive(?:down|up)load|\.[^/]+\.icloud)(?:\/|$)/;
 
 export function parentOf(path: string): string {
@@ -34,5 +34,5 @@ export function isWithin(path: string, top: string): boolean {
 }
 
 export function isLitter(path: string): boolean {
-  return LITTER.test(path) || OF_SYNC_TOOLS.test(path);
+  return SYSTEM_FILES.test(path) || SYNC_TOOL_FILES.test(path);
 }

@@ -14,7 +14,7 @@ import { succeeded } from '../../../base/result.ts';
 import { rowKeys } from '../../../base/store/row-keys.ts';
 import { portableFileName } from '../../../base/text/safe-file-name.ts';
 import type { FileSource } from '../../../blocks/files/file-source.ts';
-import type { Acted } from '../../../engine/feature.ts';
+import type { AsyncActionResult } from '../../../engine/feature.ts';
 import {
   failed,
   type OnDemandDeletion,
@@ -36,7 +36,7 @@ import {
 } from '../folder-index/conflict-names.ts';
 import type { Deletion } from '../folder-index/deleted-files.ts';
 import { linkedIn, linkOf } from '../folder-index/file-links.ts';
-import { overruling, type Version } from '../folder-index/folder-index.ts';
+import { overridingChange, type Version } from '../folder-index/folder-index.ts';
 import {
   childrenIn,
   inListOrder,
@@ -83,10 +83,10 @@ export class OnDemandFolder {
   /** Changes run in order, because two files could get the same name if a change did not see the previous change. */
   readonly #changes = new SerialQueue();
   /** A computer has sent a chunk of each of these deleted files, which shows that it can still supply them. */
-  readonly #binned = new WeakSet<Version>();
+  readonly #restorableFromComputer = new WeakSet<Version>();
 
   /** Remembers the index revision and the backup items that `keepOutranked` last checked. */
-  #searched: readonly [revision: number, there: object] | undefined;
+  #lastConflictCheck: readonly [revision: number, there: object] | undefined;
 
   private constructor(deps: OnDemandDeps, id: string, definition: FolderDefinition) {
     const { openPool, topic } = deps;
@@ -158,8 +158,8 @@ export class OnDemandFolder {
     if (!this.backup.isOn || this.backup.reading !== 'done' || topic.computersOf(id).length > 0)
       return;
     const there = this.backup.stored.items();
-    if (this.#searched?.[0] === revision && this.#searched[1] === there) return;
-    this.#searched = [revision, there];
+    if (this.#lastConflictCheck?.[0] === revision && this.#lastConflictCheck[1] === there) return;
+    this.#lastConflictCheck = [revision, there];
     await openPool.deps.writer.settled();
     for (const file of await this.backup.stored.outranked()) {
       const batch = await openPool.deps.platform.store.get(
@@ -219,15 +219,15 @@ export class OnDemandFolder {
     return { ...page, notBackedUp: lacked.length };
   }
 
-  async openFile(path: string, isEarlier = false): Acted<FileSource> {
+  async openFile(path: string, isEarlier = false): AsyncActionResult<FileSource> {
     const newest = this.index.index.target(path);
     if (newest?.kind !== 'file') return failed('FOLDER_PATH_UNKNOWN');
     const file = isEarlier ? await this.#earlierSavedVersion(newest) : newest;
     if (file === undefined) return failed('FOLDER_FILE_AWAY');
     const { crypto } = this.#deps.openPool.deps.platform;
-    const own = await this.#bundleHolders(file.data);
+    const own = await this.#localChunkSources(file.data);
     try {
-      const read = await readerOf(crypto, file, () => this.#holders(file.data, own));
+      const read = await readerOf(crypto, file, () => this.#chunkSources(file.data, own));
       return succeeded({ name: nameOf(path), size: file.size, mediaType: '', read });
     } catch (cause) {
       if (cause instanceof ChunkMissing) return failed('FOLDER_FILE_AWAY');
@@ -240,7 +240,7 @@ export class OnDemandFolder {
     source: FileSource,
     modifiedMs: number | undefined,
     ifTaken: IfTaken = 'keepBoth',
-  ): Acted<'isThere' | undefined> {
+  ): AsyncActionResult<'isThere' | undefined> {
     const { platform, session } = this.#deps.openPool.deps;
     const { size } = source;
     const { data, get } = await hashed(platform.crypto, source);
@@ -269,13 +269,13 @@ export class OnDemandFolder {
     return added.ok ? succeeded(isThere ? 'isThere' : undefined) : added;
   }
 
-  async makeDirectory(directory: string, typed: string): Acted {
+  async makeDirectory(directory: string, typed: string): AsyncActionResult {
     const name = typed.normalize('NFC').trim();
     if (name !== portableFileName(name)) return failed('FOLDER_NAME_INVALID');
     return this.#change((writer) => makingDirectory(this.index.index, directory, name, writer));
   }
 
-  async rename(path: string, typed: string): Acted {
+  async rename(path: string, typed: string): AsyncActionResult {
     const name = typed.normalize('NFC').trim();
     if (name !== portableFileName(name)) return failed('FOLDER_NAME_INVALID');
     await this.#waitWhile(() => !this.isCurrent && this.#isReadingBackup, CONNECTION_WAIT_MS);
@@ -293,7 +293,7 @@ export class OnDemandFolder {
    * If the file has not been delivered yet, its upload is cancelled. The deletion is sent even then, because a computer
    * may already have seen the file.
    */
-  async delete(path: string): Acted {
+  async delete(path: string): AsyncActionResult {
     const [{ index }, { bundles }] = [this.index, this.#deps];
     const hashes = new Set([...versionsIn(index, path)].map(({ data }) => data));
     const nowMs = Math.floor(this.#deps.openPool.deps.session.nowMs());
@@ -310,7 +310,7 @@ export class OnDemandFolder {
   /**
    * Lists the deletions that can be undone. Computers are asked for only one file of each, as there may be thousands.
    */
-  async listDeleted(path: string | undefined): Acted<readonly OnDemandDeletion[]> {
+  async listDeleted(path: string | undefined): AsyncActionResult<readonly OnDemandDeletion[]> {
     const { deleted } = this.index;
     const found = path === undefined ? deleted.all() : [deleted.at(path) ?? []].flat();
     const isConnected = this.#deps.topic.connectionsOf(this.index.id).length > 0;
@@ -319,7 +319,7 @@ export class OnDemandFolder {
       const files = deletion.versions.filter(({ size }) => size > 0);
       const isKnown = (it: Version) =>
         this.#isSaved(it.data) ||
-        (isConnected && this.#binned.has(it)) ||
+        (isConnected && this.#restorableFromComputer.has(it)) ||
         contents.some((content) => content.files.has(it.data));
       const isKept = !files[0] || files.some(isKnown) || (await this.#isKeptByComputer(files[0]));
       return isKept ? [rowOf(deletion)] : [];
@@ -328,7 +328,7 @@ export class OnDemandFolder {
   }
 
   /** Restores only the files whose content can still be found, or else all computers would wait for it for ever. */
-  async restore(top: string, deletedMs: number | undefined): Acted<number> {
+  async restore(top: string, deletedMs: number | undefined): AsyncActionResult<number> {
     const { index, deleted } = this.index;
     const versions = deleted.at(top, deletedMs)?.versions ?? [];
     if (versions.length === 0) return failed('FOLDER_PATH_UNKNOWN');
@@ -349,7 +349,7 @@ export class OnDemandFolder {
         (writer) =>
           some
             .filter((it) => isFree(pathOf(it.path)))
-            .map((it) => overruling(index, pathOf(it.path), it, writer)),
+            .map((it) => overridingChange(index, pathOf(it.path), it, writer)),
         carried,
       );
     const named = await bringBack(versions.filter((_, at) => sources[at] === 'kept'));
@@ -369,21 +369,21 @@ export class OnDemandFolder {
     return succeeded(lost);
   }
 
-  async listVersions(path: string): Acted<readonly OnDemandVersion[]> {
+  async listVersions(path: string): AsyncActionResult<readonly OnDemandVersion[]> {
     const earlier = await this.#earlier(path);
     return succeeded(
       earlier.map(({ data, size, modifiedMs }) => ({ hash: data, size, modifiedMs })),
     );
   }
 
-  async restoreVersion(path: string, hash: string): Acted {
+  async restoreVersion(path: string, hash: string): AsyncActionResult {
     const { index } = this.index;
     const version = (await this.#earlier(path)).find(({ data }) => data === hash);
     return this.#change((writer) => {
       const now = index.target(path);
       if (now?.kind !== 'file') return 'unknown';
       if (now.data === hash) return [];
-      return version ? [overruling(index, path, version, writer)] : 'lost';
+      return version ? [overridingChange(index, path, version, writer)] : 'lost';
     });
   }
 
@@ -420,13 +420,13 @@ export class OnDemandFolder {
   async #isKeptByComputer(version: Version): Promise<boolean> {
     const { crypto } = this.#deps.openPool.deps.platform;
     try {
-      await readerOf(crypto, version, () => this.#holders(version.data, []));
-      this.#binned.add(version);
+      await readerOf(crypto, version, () => this.#chunkSources(version.data, []));
+      this.#restorableFromComputer.add(version);
     } catch (cause) {
       if (!(cause instanceof ChunkMissing)) throw cause;
-      this.#binned.delete(version);
+      this.#restorableFromComputer.delete(version);
     }
-    return this.#binned.has(version);
+    return this.#restorableFromComputer.has(version);
   }
 
   /** Returns the contents of the bundles that are stored on this device. */
@@ -438,7 +438,7 @@ export class OnDemandFolder {
   #change(
     changesBy: (writer: number) => readonly FolderChange[] | keyof typeof REFUSALS,
     carried: Carried = { files: new Map(), get: async () => undefined },
-  ): Acted {
+  ): AsyncActionResult {
     const { openPool, topic, bundles } = this.#deps;
     return this.#changes.run(async () => {
       const drawn = openPool.deps.platform.random.bytes(4);
@@ -470,7 +470,7 @@ export class OnDemandFolder {
     return new Set(this.waiting().flatMap(({ batches }) => batches));
   }
 
-  async #bundleHolders(hash: string): Promise<readonly GetChunk[]> {
+  async #localChunkSources(hash: string): Promise<readonly GetChunk[]> {
     const own = await Promise.all(this.#waiting().map((it) => this.#deps.bundles.open(it)));
     const find = () => [...own, ...this.uploaded.contents()].find((it) => it?.files.has(hash));
     const isComing = () => this.uploaded.isFetching || this.#isReadingBackup;
@@ -482,7 +482,7 @@ export class OnDemandFolder {
     return content ? [(part) => content.get(hash, part).catch(() => undefined)] : [];
   }
 
-  async #holders(hash: string, own: readonly GetChunk[]): Promise<readonly GetChunk[]> {
+  async #chunkSources(hash: string, own: readonly GetChunk[]): Promise<readonly GetChunk[]> {
     const [{ topic }, { id }] = [this.#deps, this.index];
     const isComing = () => topic.connectionsOf(id).length === 0 && topic.computersOf(id).length > 0;
     const isSaved = this.backup.stored.items().has(hash);

@@ -8,7 +8,7 @@ import { succeeded } from '../../../base/result.ts';
 import { Soon } from '../../../base/soon.ts';
 import { rowKeys } from '../../../base/store/row-keys.ts';
 import { portableFileName } from '../../../base/text/safe-file-name.ts';
-import type { Acted, PoolPluginOf } from '../../../engine/feature.ts';
+import type { AsyncActionResult, PoolPluginOf } from '../../../engine/feature.ts';
 import type { Peer } from '../../../net/mesh/peer.ts';
 import type { OpenPool } from '../../../pool/open-pool.ts';
 import type { PluginPeerHandlers } from '../../../pool/pool-plugin.ts';
@@ -35,20 +35,21 @@ export class OnDemandFolders implements Plugin {
     foldersOnlyOn: async (device) => succeeded(await this.#records.onlyOn(device)),
     startFolder: (name, isReadOnly) => this.#starts.run(() => this.#start(name, isReadOnly)),
     setFolderBackup: (id, isOn) => this.#records.changeBackup(id, isOn),
-    listFolder: (id, listing) => this.#with(id, async (it) => succeeded(it.list(listing))),
-    openFolderFile: (id, path, isEarlier) => this.#with(id, (it) => it.openFile(path, isEarlier)),
+    listFolder: (id, listing) => this.#withFolder(id, async (it) => succeeded(it.list(listing))),
+    openFolderFile: (id, path, isEarlier) =>
+      this.#withFolder(id, (it) => it.openFile(path, isEarlier)),
     addToFolder: (id, directory, file, modifiedMs, ifTaken) =>
-      this.#writing(id, (it) => it.add(directory, file, modifiedMs, ifTaken)),
+      this.#withWritableFolder(id, (it) => it.add(directory, file, modifiedMs, ifTaken)),
     makeSubfolder: (id, directory, name) =>
-      this.#writing(id, (it) => it.makeDirectory(directory, name)),
-    listDeletedInFolder: (id, path) => this.#with(id, (it) => it.listDeleted(path)),
+      this.#withWritableFolder(id, (it) => it.makeDirectory(directory, name)),
+    listDeletedInFolder: (id, path) => this.#withFolder(id, (it) => it.listDeleted(path)),
     restoreInFolder: (id, path, deletedMs) =>
-      this.#writing(id, (it) => it.restore(path, deletedMs)),
-    listFolderVersions: (id, path) => this.#with(id, (it) => it.listVersions(path)),
+      this.#withWritableFolder(id, (it) => it.restore(path, deletedMs)),
+    listFolderVersions: (id, path) => this.#withFolder(id, (it) => it.listVersions(path)),
     restoreFolderVersion: (id, path, hash) =>
-      this.#writing(id, (it) => it.restoreVersion(path, hash)),
-    renameInFolder: (id, path, name) => this.#writing(id, (it) => it.rename(path, name)),
-    deleteInFolder: (id, path) => this.#writing(id, (it) => it.delete(path)),
+      this.#withWritableFolder(id, (it) => it.restoreVersion(path, hash)),
+    renameInFolder: (id, path, name) => this.#withWritableFolder(id, (it) => it.rename(path, name)),
+    deleteInFolder: (id, path) => this.#withWritableFolder(id, (it) => it.delete(path)),
   };
   readonly readers: readonly RecordReader[];
   readonly #openPool: OpenPool;
@@ -195,7 +196,10 @@ export class OnDemandFolders implements Plugin {
     });
   }
 
-  async #with<T>(id: string, run: (folder: OnDemandFolder) => Acted<T>): Acted<T> {
+  async #withFolder<T>(
+    id: string,
+    run: (folder: OnDemandFolder) => AsyncActionResult<T>,
+  ): AsyncActionResult<T> {
     await this.#openPool.allEntries();
     const definition = this.#definitions().get(id);
     if (definition === undefined) return failed('FOLDER_UNKNOWN');
@@ -220,7 +224,7 @@ export class OnDemandFolders implements Plugin {
     return run(folder);
   }
 
-  async #start(typed: string, isReadOnly = false): Acted<Id> {
+  async #start(typed: string, isReadOnly = false): AsyncActionResult<Id> {
     const [{ deps, ref, userId }, name] = [this.#openPool, typed.normalize('NFC').trim()];
     const owners = this.#openPool.view().members.filter(({ role }) => role === 'owner');
     const writers = [...new Set([userId, ...owners.map((it) => it.userId)])];
@@ -254,7 +258,7 @@ export class OnDemandFolders implements Plugin {
    * [FOLD-25] Returns the bundles that can be deleted: those whose changes are in the backup. If the backup is off or
    * failing, a computer's receipt is enough.
    */
-  #needless(own: readonly Bundle[]): readonly Bundle[] {
+  #deliveredBundles(own: readonly Bundle[]): readonly Bundle[] {
     return [...Map.groupBy(own, ({ folder }) => folder)].flatMap(([id, all]) => {
       const backup = this.#opened.get(id)?.backup;
       const saved = backup?.saved();
@@ -265,8 +269,11 @@ export class OnDemandFolders implements Plugin {
     });
   }
 
-  #writing<T>(id: string, run: (folder: OnDemandFolder) => Acted<T>): Acted<T> {
-    return this.#with(id, async (folder) =>
+  #withWritableFolder<T>(
+    id: string,
+    run: (folder: OnDemandFolder) => AsyncActionResult<T>,
+  ): AsyncActionResult<T> {
+    return this.#withFolder(id, async (folder) =>
       this.#mayWrite(id) ? run(folder) : failed('FOLDER_READ_ONLY'),
     );
   }
@@ -278,7 +285,7 @@ export class OnDemandFolders implements Plugin {
   /** A batch cannot be removed from an index, so the folder is erased and all its batches are fetched again. */
   async #resetFolder(id: string): Promise<void> {
     await this.#forget(id);
-    await this.#with(id, async () => succeeded());
+    await this.#withFolder(id, async () => succeeded());
     this.#openPool.changed();
   }
 
@@ -316,13 +323,13 @@ export class OnDemandFolders implements Plugin {
     const own = bundles.all().filter((it) => bundles.isOwn(it));
     for (const id of new Set([...own.map(({ folder }) => folder), ...this.#opened.keys()])) {
       if (!this.#records.isBackedUp(id)) continue;
-      await this.#with(id, async (folder) => {
+      await this.#withFolder(id, async (folder) => {
         await folder.backup.update();
         if (this.#mayWrite(id)) await folder.keepOutranked();
         return succeeded();
       });
     }
-    const taken = this.#needless(own);
+    const taken = this.#deliveredBundles(own);
     const untaken = bundles.untaken().filter((it) => !taken.includes(it));
     await Promise.all(taken.slice(0, WITHDRAWALS.atOnce).map((it) => bundles.withdraw(it)));
     if (taken.length > WITHDRAWALS.atOnce)

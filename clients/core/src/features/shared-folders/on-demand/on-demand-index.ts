@@ -55,10 +55,10 @@ export class OnDemandIndex {
   /** The set has the batches from earlier sessions that no computer has listed since. */
   readonly #unlisted = new Set<string>();
   /** The `after` cursor of the pending `list` request. Responses with another cursor are ignored. */
-  #awaited: number | undefined;
+  #pendingCursor: number | undefined;
   #hasMissed = false;
   #partialListings = 0;
-  #cancelAgain: (() => void) | undefined;
+  #cancelRetry: (() => void) | undefined;
 
   constructor(id: string, definition: FolderDefinition, deps: OnDemandIndexDeps) {
     this.id = id;
@@ -105,13 +105,13 @@ export class OnDemandIndex {
     connection: ComputerConnection,
     frame: Extract<FolderFrame, { type: 'ids' }>,
   ): Promise<void> {
-    if (connection !== this.connection || frame.after !== this.#awaited) return;
-    this.#awaited = undefined;
+    if (connection !== this.connection || frame.after !== this.#pendingCursor) return;
+    this.#pendingCursor = undefined;
     for (const id of frame.ids) this.#unlisted.delete(toHex(id));
     const lacking = frame.ids.map(toHex).filter((id) => !this.#batches.has(id));
     await Promise.all(lacking.map((id) => this.#fetch(connection, id)));
     // The listing may have been restarted during the fetches.
-    if (connection === this.connection && this.#awaited === undefined) {
+    if (connection === this.connection && this.#pendingCursor === undefined) {
       this.#list(frame.upTo, frame.hasMore);
       if (frame.hasMore === 0) this.#onListed();
     }
@@ -123,18 +123,18 @@ export class OnDemandIndex {
     this.isPartial = this.#hasMissed;
     if (!this.#hasMissed || !this.hasSpace) return;
     const delayMs = exponentialMs(LIST_AGAIN_PAUSES, this.#partialListings++);
-    this.#cancelAgain ??= this.#deps.after(delayMs, () => this.#listAll());
+    this.#cancelRetry ??= this.#deps.after(delayMs, () => this.#listAll());
   }
 
   #listAll(): void {
-    this.#cancelAgain?.();
-    this.#cancelAgain = undefined;
+    this.#cancelRetry?.();
+    this.#cancelRetry = undefined;
     this.#hasMissed = false;
     this.#list(0, 1);
   }
 
   #list(after: number, hasMore: 0 | 1): void {
-    this.#awaited = after;
+    this.#pendingCursor = after;
     this.connection?.send({ type: 'list', folder: bytesOf(this.id), after, hasMore });
   }
 

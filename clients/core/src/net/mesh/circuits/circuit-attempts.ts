@@ -13,7 +13,7 @@ import {
 import type { MeshDeps, MeshDevice, MeshSelf } from '../mesh-deps.ts';
 import type { Peer, PeerHandlers } from '../peer.ts';
 import { relayTo, type Score } from '../scores.ts';
-import { Suspects } from '../suspects.ts';
+import { SuspectedRelays } from '../suspects.ts';
 import { Circuit, type CircuitFault } from './circuit.ts';
 import type { PoolCircuits } from './pool-circuits.ts';
 
@@ -33,14 +33,14 @@ export interface CircuitAttemptsDeps {
 }
 
 /** A circuit that lasted this long did not fail because of its relay. */
-const LASTING_MS = 60_000;
+const STABLE_CIRCUIT_MS = 60_000;
 
 export class CircuitAttempts {
   active: Circuit | undefined;
   readonly #deps: CircuitAttemptsDeps;
-  readonly #suspects: Suspects;
+  readonly #suspects: SuspectedRelays;
   /** Keeps all circuits that are not closed, each with the time at which it began. */
-  readonly #all = new Map<Circuit, { readonly sinceMs: number; readonly isOwn: boolean }>();
+  readonly #circuits = new Map<Circuit, { readonly sinceMs: number; readonly isOwn: boolean }>();
   /** Counts the consecutive failed circuits of each relay. The map's keys are device ids in hex. */
   readonly #failures = new Map<string, number>();
   /** The delay before the first offer of a circuit, or undefined while no circuit is wanted. */
@@ -50,11 +50,11 @@ export class CircuitAttempts {
 
   constructor(deps: CircuitAttemptsDeps) {
     this.#deps = deps;
-    this.#suspects = new Suspects(deps.mesh.platform.clock, toHex(deps.remote.device));
+    this.#suspects = new SuspectedRelays(deps.mesh.platform.clock, toHex(deps.remote.device));
   }
 
   get isOpening(): boolean {
-    return [...this.#all.keys()].some(({ isOpen }) => !isOpen);
+    return [...this.#circuits.keys()].some(({ isOpen }) => !isOpen);
   }
 
   /** After `delayMs`, keeps offering a circuit while none is open. Passing undefined stops the offers. */
@@ -103,11 +103,11 @@ export class CircuitAttempts {
 
   /** A circuit that the other device offered counts only once it opens, because the relay may have forged the offer. */
   #hasCircuit(): boolean {
-    return [...this.#all].some(([circuit, { isOwn }]) => isOwn || circuit.wasOpened);
+    return [...this.#circuits].some(([circuit, { isOwn }]) => isOwn || circuit.wasOpened);
   }
 
   #closeAllBut(kept: Circuit | undefined): void {
-    for (const circuit of [...this.#all.keys()]) if (circuit !== kept) circuit.close();
+    for (const circuit of [...this.#circuits.keys()]) if (circuit !== kept) circuit.close();
   }
 
   /** The device with the lower id waits longer, so that it offers only if the other device does not. */
@@ -137,7 +137,7 @@ export class CircuitAttempts {
       onClosed: (closed, fault) => this.#onClosed(closed, fault),
       onPathChanged: () => this.#deps.onChanged(),
     });
-    this.#all.set(circuit, { sinceMs: mesh.platform.clock.nowMs(), isOwn });
+    this.#circuits.set(circuit, { sinceMs: mesh.platform.clock.nowMs(), isOwn });
     circuits.add(circuit);
     return circuit;
   }
@@ -156,15 +156,15 @@ export class CircuitAttempts {
    * offered.
    */
   #isPreferred(circuit: Circuit | undefined): boolean {
-    const current = circuit && this.#all.get(circuit);
+    const current = circuit && this.#circuits.get(circuit);
     return (
       current?.isOwn === this.#deps.isInitiator && this.#ageMs(current) < 2 * CIRCUIT_ANSWER_MS
     );
   }
 
   #onClosed(circuit: Circuit, fault: CircuitFault | undefined): void {
-    const current = this.#all.get(circuit);
-    this.#all.delete(circuit);
+    const current = this.#circuits.get(circuit);
+    this.#circuits.delete(circuit);
     this.#deps.circuits.delete(circuit);
     if (this.active === circuit) this.active = undefined;
     if (fault === 'changed') circuit.relay.score?.strike(relayTo(circuit.device));
@@ -175,7 +175,7 @@ export class CircuitAttempts {
   }
 
   #tryAgain({ through }: Circuit, lastedMs: number): void {
-    if (lastedMs > LASTING_MS) this.#failures.clear();
+    if (lastedMs > STABLE_CIRCUIT_MS) this.#failures.clear();
     const failures = this.#failures.get(through) ?? 0;
     this.#failures.set(through, failures + 1);
     const range = { firstMs: CONNECT_RETRY_FIRST_MS, maxMs: CONNECT_RETRY_MAX_MS };

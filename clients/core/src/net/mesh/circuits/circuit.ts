@@ -45,7 +45,7 @@ export interface CircuitDeps extends Ends {
 }
 
 const SILENT_PINGS_MAX = CIRCUIT_SILENCE_MS / CIRCUIT_PING_MS;
-const STEADY_PINGS = 3;
+const STEADY_FLOW_INTERVALS = 3;
 const PROGRESS_BYTES = 16 * 1024;
 
 export class Circuit implements Peer {
@@ -59,7 +59,7 @@ export class Circuit implements Peer {
   roundTripMs: number | undefined;
   bulkMovedMs = 0;
   readonly #deps: CircuitDeps;
-  #finish: ((answer: CircuitAnswer) => Promise<Agreement | undefined>) | undefined;
+  #finishHandshake: ((answer: CircuitAnswer) => Promise<Agreement | undefined>) | undefined;
   #senders: Record<Lane, LaneSender> | undefined;
   #receivers: Record<Lane, LaneReceiver> | undefined;
   #handlers: PeerHandlers | undefined;
@@ -72,7 +72,7 @@ export class Circuit implements Peer {
   #movedBytes = 0;
   #hasBulkMoved = false;
   /** Counts the consecutive ping intervals in which a bulk frame has arrived. */
-  #busyPings = 0;
+  #intervalsWithBulk = 0;
 
   constructor(id: Bytes, deps: CircuitDeps) {
     this.id = id;
@@ -118,16 +118,16 @@ export class Circuit implements Peer {
 
   /** Begins the handshake. `via` is the relay's id. */
   offer(via: Bytes): void {
-    this.#step(async () => {
+    this.#runOrClose(async () => {
       const { offer, finish } = await makeOffer(this.#deps, this.id, via);
-      this.#finish = finish;
+      this.#finishHandshake = finish;
       if (!this.#isClosed) this.relay.send(offer);
     });
   }
 
   /** Answers an offer. The circuit opens only once encrypted data arrives, which proves that the offer is no replay. */
   answer(offer: CircuitOffer): void {
-    this.#step(async () => {
+    this.#runOrClose(async () => {
       const answered = await answerOffer(this.#deps, offer);
       if (answered === undefined || this.#isClosed) return this.close('changed');
       this.#createLanes(answered.agreement);
@@ -136,9 +136,9 @@ export class Circuit implements Peer {
   }
 
   onAnswer(answer: CircuitAnswer): void {
-    const finish = this.#finish;
-    this.#finish = undefined;
-    this.#step(async () => {
+    const finish = this.#finishHandshake;
+    this.#finishHandshake = undefined;
+    this.#runOrClose(async () => {
       const agreement = await finish?.(answer);
       if (agreement === undefined || this.#isClosed) return this.close('changed');
       this.#createLanes(agreement);
@@ -174,7 +174,7 @@ export class Circuit implements Peer {
     this.#deps.onClosed(this, fault);
   }
 
-  #step(run: () => Promise<void>): void {
+  #runOrClose(run: () => Promise<void>): void {
     run().catch(() => this.close());
   }
 
@@ -267,9 +267,9 @@ export class Circuit implements Peer {
     this.#movedBytes = 0;
     // A steady flow of file blocks counts as a pong, because an agent has one send queue for all channels, in which
     // pings wait behind blocks. A relay that delays control frames is still detected: late requests interrupt the flow.
-    this.#busyPings = this.#hasBulkMoved ? this.#busyPings + 1 : 0;
+    this.#intervalsWithBulk = this.#hasBulkMoved ? this.#intervalsWithBulk + 1 : 0;
     this.#hasBulkMoved = false;
-    if (this.#busyPings >= STEADY_PINGS) silent.control = 0;
+    if (this.#intervalsWithBulk >= STEADY_FLOW_INTERVALS) silent.control = 0;
     if ((this.#receivers?.bulk.frames ?? 0) >= this.#bulkFramesAnnounced) silent.bulk = 0;
     if (Math.max(silent.control++, silent.bulk++) >= SILENT_PINGS_MAX) {
       this.close('silent');

@@ -104,7 +104,7 @@ export class LaneReceiver {
   readonly #decryptions = new SerialQueue();
   #waitingBytes = 0;
   /** Keeps the start of a frame that is not complete yet. */
-  #begun: Bytes | undefined;
+  #partialFrame: Bytes | undefined;
 
   constructor(cipher: LaneCipher, deps: LaneReceiverDeps) {
     this.#cipher = cipher;
@@ -132,8 +132,8 @@ export class LaneReceiver {
   }
 
   #join(plain: Bytes, isMore: boolean): void {
-    const frame = this.#begun === undefined ? plain : concatBytes(this.#begun, plain);
-    this.#begun = isMore ? frame : undefined;
+    const frame = this.#partialFrame === undefined ? plain : concatBytes(this.#partialFrame, plain);
+    this.#partialFrame = isMore ? frame : undefined;
     if (frame.length > CHANNEL_FRAME_BYTES_MAX) this.#deps.onInvalid();
     else if (!isMore) {
       this.frames++;

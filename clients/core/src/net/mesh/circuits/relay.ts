@@ -21,17 +21,17 @@ import {
 import type { MeshDeps } from '../mesh-deps.ts';
 import type { Peer } from '../peer.ts';
 
-interface Relayed {
+interface RelayedCircuit {
   readonly id: Bytes;
   /** The end that made the offer comes first. */
-  readonly ends: readonly [End, End];
+  readonly ends: readonly [CircuitEndpoint, CircuitEndpoint];
   isAnswered: boolean;
   /** This is true if the circuit has carried something since the last idle check. */
   isUsed: boolean;
   cancelCheck: () => void;
 }
 
-interface End {
+interface CircuitEndpoint {
   readonly peer: Peer;
   /** The bytes received from this end that have not yet been returned to it as credit, for each lane. */
   readonly owed: Record<Lane, number>;
@@ -43,7 +43,7 @@ const PIECE_COST_BYTES = 64;
 export class Relay {
   readonly #deps: Pick<MeshDeps, 'platform' | 'relayQuota'>;
   /** The map's keys are circuit ids in hex. */
-  readonly #circuits = new Map<string, Relayed>();
+  readonly #circuits = new Map<string, RelayedCircuit>();
 
   constructor(deps: Pick<MeshDeps, 'platform' | 'relayQuota'>) {
     this.#deps = deps;
@@ -61,13 +61,14 @@ export class Relay {
   /** `to` is the direct connection with the device that the offer names, if there is one. */
   onOffer(from: Peer, to: Peer | undefined, offer: CircuitOffer): void {
     const id = offer.circuit;
-    for (const current of this.#of(from)) if (current.ends[1].peer === to) this.#end(current);
+    for (const current of this.#circuitsOf(from))
+      if (current.ends[1].peer === to) this.#end(current);
     const isValid = to !== undefined && to !== from && toHex(offer.from) === from.device;
     if (!isValid || !this.#hasSpace(from, to) || this.#circuits.has(toHex(id))) {
       from.send({ type: 'circuitEnd', circuit: id });
       return;
     }
-    const endOf = (peer: Peer): End => ({ peer, owed: { control: 0, bulk: 0 } });
+    const endOf = (peer: Peer): CircuitEndpoint => ({ peer, owed: { control: 0, bulk: 0 } });
     const ends = [endOf(from), endOf(to)] as const;
     const relayed = { id, ends, isAnswered: false, isUsed: true, cancelCheck: () => {} };
     this.#circuits.set(toHex(id), relayed);
@@ -105,7 +106,7 @@ export class Relay {
   }
 
   onDrained(peer: Peer): void {
-    for (const relayed of this.#of(peer)) {
+    for (const relayed of this.#circuitsOf(peer)) {
       const [a, b] = relayed.ends;
       const [sender, receiver] = b.peer === peer ? [a, b] : [b, a];
       for (const lane of LANES) this.#giveCredit(relayed, sender, receiver, lane);
@@ -114,7 +115,8 @@ export class Relay {
 
   /** Ends the circuits of `peer`, or all circuits if `peer` is omitted. */
   endCircuits(peer?: Peer): void {
-    for (const relayed of peer ? this.#of(peer) : [...this.#circuits.values()]) this.#end(relayed);
+    for (const relayed of peer ? this.#circuitsOf(peer) : [...this.#circuits.values()])
+      this.#end(relayed);
   }
 
   #hasSpace(from: Peer, to: Peer): boolean {
@@ -125,11 +127,16 @@ export class Relay {
     const { platform, relayQuota } = this.#deps;
     const isAlwaysOn = platform.deviceKind === 'anchor';
     const max = isAlwaysOn ? ALWAYS_ON_RELAYED_CIRCUITS_MAX : RELAYED_CIRCUITS_MAX;
-    const opened = this.#of(from).filter(({ ends }) => ends[0].peer === from).length;
+    const opened = this.#circuitsOf(from).filter(({ ends }) => ends[0].peer === from).length;
     return relayQuota.mayRelay && this.#circuits.size < max && opened < CIRCUITS_PER_NEIGHBOUR_MAX;
   }
 
-  #giveCredit({ id }: Relayed, sender: End, { peer }: End, lane: Lane): void {
+  #giveCredit(
+    { id }: RelayedCircuit,
+    sender: CircuitEndpoint,
+    { peer }: CircuitEndpoint,
+    lane: Lane,
+  ): void {
     const bytes = sender.owed[lane];
     const buffered = lane === 'bulk' ? peer.bulkBufferedBytes : peer.controlBufferedBytes;
     if (bytes < WINDOW_BYTES[lane] / 4 || buffered > RELAY_BUFFER_HIGH_BYTES) return;
@@ -137,7 +144,7 @@ export class Relay {
     sender.peer.send({ type: 'circuitCredit', circuit: id, lane, bytes });
   }
 
-  #endWhenIdle(relayed: Relayed): void {
+  #endWhenIdle(relayed: RelayedCircuit): void {
     if (!relayed.isUsed) {
       this.#end(relayed);
       return;
@@ -147,18 +154,18 @@ export class Relay {
     relayed.cancelCheck = clock.after(RELAY_IDLE_MS, () => this.#endWhenIdle(relayed));
   }
 
-  #end({ id, ends, cancelCheck }: Relayed): void {
+  #end({ id, ends, cancelCheck }: RelayedCircuit): void {
     if (!this.#circuits.delete(toHex(id))) return;
     cancelCheck();
     for (const { peer } of ends) peer.send({ type: 'circuitEnd', circuit: id });
   }
 
-  #find(peer: Peer, id: Bytes): Relayed | undefined {
+  #find(peer: Peer, id: Bytes): RelayedCircuit | undefined {
     const relayed = this.#circuits.get(toHex(id));
     return relayed?.ends.some((end) => end.peer === peer) ? relayed : undefined;
   }
 
-  #of(peer: Peer): readonly Relayed[] {
+  #circuitsOf(peer: Peer): readonly RelayedCircuit[] {
     return [...this.#circuits.values()].filter(({ ends }) => ends.some((end) => end.peer === peer));
   }
 }

@@ -67,7 +67,7 @@ export class ExtraConnections {
     if (this.#isClosed || this.#tls?.hasMoved) return;
     const again = () => this.move(Math.min(4 * pauseMs, MOVE_PAUSE_MAX_MS));
     this.#cancelMove = this.#deps.platform.clock.after(pauseMs, again);
-    this.#ifAllowed((path) => this.#tls?.open(path));
+    this.#enqueueIfAllowed((path) => this.#tls?.open(path));
   }
 
   /** Opens the extra connections that help when many blocks are to be fetched. It is safe to call this method for every block. */
@@ -78,7 +78,7 @@ export class ExtraConnections {
     const isRecent = Math.abs(nowMs - this.#attemptMs) < EXTRA_RETRY_MS;
     if (isRecent || this.#tls?.hasMoved) return;
     this.#attemptMs = nowMs;
-    this.#ifAllowed((path) => {
+    this.#enqueueIfAllowed((path) => {
       this.#tls?.open(path);
       if (this.#hasLongRoundTrip) this.#parallel.open();
     });
@@ -92,7 +92,7 @@ export class ExtraConnections {
       if (!this.#isClosed) this.#tls?.parallel?.onSignal(value);
       return;
     }
-    this.#ifAllowed((path) => {
+    this.#enqueueIfAllowed((path) => {
       if (value.type === 'direct') this.#tls?.onSignal(value, path);
       else this.#parallel.onSignal(value);
     });
@@ -118,7 +118,7 @@ export class ExtraConnections {
    * [EXT-2] Queues a step, so that steps run in order. The step is skipped if this device hides its address, or if the
    * first connection is relayed or has moved to TLS.
    */
-  #ifAllowed(step: (path: PathMeasurement) => void): void {
+  #enqueueIfAllowed(step: (path: PathMeasurement) => void): void {
     if (this.#stepsWaiting >= EXTRA_SIGNALS_MAX) return;
     this.#stepsWaiting++;
     const run = async () => {

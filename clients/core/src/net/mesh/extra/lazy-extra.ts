@@ -6,7 +6,7 @@ import type { Peer } from '../peer.ts';
 import type { ExtraConnections } from './extra-connections.ts';
 import type { ExtraComponents } from './extra-deps.ts';
 
-export class LazyExtra {
+export class LazyExtraConnections {
   readonly #peer: Peer;
   readonly #components: ExtraComponents;
   #loading: Promise<ExtraConnections> | undefined;

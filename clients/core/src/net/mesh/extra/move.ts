@@ -28,7 +28,7 @@ type MoveDeps = Pick<ExtraDeps, 'channels' | 'onMoved' | 'onStalled' | 'close'> 
   readonly first: Pick<ExtraDeps['first'], 'close'>;
 };
 
-export class Move {
+export class TlsMove {
   /** True once the move has begun, after which the connection cannot stay on WebRTC. */
   hasBegun = false;
   readonly #deps: MoveDeps;
@@ -52,7 +52,7 @@ export class Move {
     this.#path = path;
     this.#onBegun = onBegun;
     const events = {
-      onEnded: () => this.#onEnded(),
+      onEnded: () => this.#onEndMarkReceived(),
       onReady: () => this.#closeDataChannelsIfDone(),
       onClosed: (label: MovableChannel['label']) => {
         if (label === 'bulk' && this.hasBegun && !this.#isClosed) this.#closeAfter(LAST_FRAMES_MS);
@@ -92,7 +92,7 @@ export class Move {
     return this.#deps.platform.clock.after(delayMs, () => this.close());
   }
 
-  #onEnded(): void {
+  #onEndMarkReceived(): void {
     this.begin();
     if (this.#isMoved || !this.#channels.every(({ hasEnded }) => hasEnded)) return;
     this.#isMoved = true;

@@ -6,7 +6,7 @@ import type { TlsPort, TlsSocket } from '../../../base/ports.ts';
 import { ExtraConnection } from './extra-connection.ts';
 import type { ExtraDeps } from './extra-deps.ts';
 import { EXTRA_RETRY_MS, PARALLEL_SOCKETS_MAX } from './limits.ts';
-import { type PortSignal, SocketOpener, type SocketUse } from './socket-opener.ts';
+import { type PortSignal, type SocketAttemptOptions, SocketOpener } from './socket-opener.ts';
 import { STREAM_KIND } from './stream-frames.ts';
 import { type Role, TlsStream } from './tls-stream.ts';
 
@@ -16,7 +16,7 @@ export class ParallelSockets {
   readonly #chosen = new Set<ExtraConnection>();
   readonly #deps: ExtraDeps;
   readonly #opener: SocketOpener;
-  readonly #use: SocketUse;
+  readonly #use: SocketAttemptOptions;
   #attemptMs = Number.NEGATIVE_INFINITY;
 
   constructor(deps: ExtraDeps, port: TlsPort, address: string | undefined) {
@@ -27,13 +27,13 @@ export class ParallelSockets {
 
   open(): void {
     const nowMs = this.#deps.platform.clock.nowMs();
-    if (Math.abs(nowMs - this.#attemptMs) < EXTRA_RETRY_MS || !this.#mayGrow) return;
+    if (Math.abs(nowMs - this.#attemptMs) < EXTRA_RETRY_MS || !this.#mayAddSockets) return;
     this.#attemptMs = nowMs;
     this.#opener.start(this.#use);
   }
 
   onSignal(signal: PortSignal): void {
-    if (this.#mayGrow) this.#opener.onSignal(signal, this.#use);
+    if (this.#mayAddSockets) this.#opener.onSignal(signal, this.#use);
   }
 
   close(): void {
@@ -41,7 +41,7 @@ export class ParallelSockets {
     for (const connection of this.#chosen) connection.close();
   }
 
-  get #mayGrow(): boolean {
+  get #mayAddSockets(): boolean {
     return this.#chosen.size < PARALLEL_SOCKETS_MAX && this.#deps.paths()?.relayOnly === false;
   }
 

@@ -17,7 +17,7 @@ import { ParallelConnection } from './parallel-connection.ts';
  * Counts this device's parallel connections to all peers. The key is the platform's WebRTC adapter, because tests run
  * many devices in one process.
  */
-const totals = new WeakMap<PeerConnectionPort, number>();
+const connectionTotals = new WeakMap<PeerConnectionPort, number>();
 
 export class ParallelConnections {
   readonly #deps: ExtraDeps;
@@ -62,19 +62,19 @@ export class ParallelConnections {
     const nowMs = clock.nowMs();
     this.#createdMs = this.#createdMs.filter((ms) => Math.abs(nowMs - ms) < EXTRA_OPEN_TIMEOUT_MS);
     const count = Math.max(this.#connections.size, this.#createdMs.length);
-    const total = totals.get(peers) ?? 0;
+    const total = connectionTotals.get(peers) ?? 0;
     if (count >= PARALLEL_CONNECTIONS_MAX || total >= PARALLEL_CONNECTIONS_TOTAL_MAX) return;
     if (paths === undefined || paths.relayOnly) return;
     this.#nextNumber = number + 1;
     this.#createdMs.push(nowMs);
     const onClosed = () => {
       this.#connections.delete(number);
-      totals.set(peers, (totals.get(peers) ?? 1) - 1);
+      connectionTotals.set(peers, (connectionTotals.get(peers) ?? 1) - 1);
     };
     // Parallel connections do not use TURN, because a relay has few allocations, which are needed by devices that have
     // no other path.
     const direct = { ...paths, turn: undefined };
     this.#connections.set(number, new ParallelConnection(this.#deps, number, direct, onClosed));
-    totals.set(peers, total + 1);
+    connectionTotals.set(peers, total + 1);
   }
 }

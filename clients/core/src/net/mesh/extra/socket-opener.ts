@@ -11,12 +11,12 @@ import type { Role, TlsStream } from './tls-stream.ts';
 export type PortSignal = Extract<ExtraSignal, { type: 'direct' | 'sockets' }>;
 
 /** Gives the address that an attempt dials, and the function that wraps each of its sockets in a stream. */
-export interface SocketUse {
+export interface SocketAttemptOptions {
   readonly address: string | undefined;
   streamOf(socket: TlsSocket, role: Role): TlsStream;
 }
 
-interface Attempt extends SocketUse {
+interface Attempt extends SocketAttemptOptions {
   readonly address: string;
   readonly streams: TlsStream[];
   /** Functions that stop the timer, the listening and the dialling. */
@@ -47,7 +47,7 @@ export class SocketOpener {
   }
 
   /** Starts an attempt, unless an attempt is already running. */
-  start({ address, streamOf }: SocketUse): void {
+  start({ address, streamOf }: SocketAttemptOptions): void {
     const { clock, random } = this.#deps.platform;
     if (address === undefined || this.#attempt !== undefined) return;
     const stops = [clock.after(EXTRA_OPEN_TIMEOUT_MS, () => this.end())];
@@ -55,7 +55,7 @@ export class SocketOpener {
     void this.#listen(this.#attempt, random.bytes(DIRECT_KEY_BYTES));
   }
 
-  onSignal({ port, key }: PortSignal, use: SocketUse): void {
+  onSignal({ port, key }: PortSignal, use: SocketAttemptOptions): void {
     if (this.#attempt === undefined) {
       // Attempts that the other device asks for are rate-limited, or it could keep this device dialling and listening.
       const nowMs = this.#deps.platform.clock.nowMs();

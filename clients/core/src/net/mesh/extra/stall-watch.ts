@@ -16,7 +16,7 @@ export class StallWatch {
   readonly #stream: Stream;
   readonly #onStalled: () => void;
   readonly #frames = { sent: 0, confirmed: 0, received: 0 };
-  #isCountDue = false;
+  #isAckDue = false;
   /** The silence is counted in timer periods instead of clock time, so that suspending the process is not reported as a stall. */
   #silentMs = 0;
   #cancelTimer: (() => void) | undefined;
@@ -42,7 +42,7 @@ export class StallWatch {
    * not see silence.
    */
   onPart(): void {
-    this.#isCountDue = true;
+    this.#isAckDue = true;
     this.#checkLater();
   }
 
@@ -66,8 +66,8 @@ export class StallWatch {
   #check(bytesBefore: number): void {
     const { sent, confirmed, received } = this.#frames;
     const count = Uint8Array.of(received >> 8, received);
-    if (this.#isCountDue) this.#stream.write(STREAM_KIND.count, count);
-    this.#isCountDue = false;
+    if (this.#isAckDue) this.#stream.write(STREAM_KIND.count, count);
+    this.#isAckDue = false;
     const isWaiting = sent !== confirmed;
     const isSilent = isWaiting && this.#stream.bytesReceived === bytesBefore;
     this.#silentMs = isSilent ? this.#silentMs + EXTRA_PING_MS : 0;

@@ -5,9 +5,9 @@ import type { PathMeasurement } from '../../../base/network/measurement.ts';
 import type { TlsPort, TlsSocket } from '../../../base/ports.ts';
 import type { ExtraDeps } from './extra-deps.ts';
 import { MOVES_MAX, MOVES_PERIOD_MS } from './limits.ts';
-import { Move } from './move.ts';
+import { TlsMove } from './move.ts';
 import { ParallelSockets } from './parallel-sockets.ts';
-import { type PortSignal, SocketOpener, type SocketUse } from './socket-opener.ts';
+import { type PortSignal, type SocketAttemptOptions, SocketOpener } from './socket-opener.ts';
 import { STREAM_KIND } from './stream-frames.ts';
 import { type Role, TlsStream } from './tls-stream.ts';
 
@@ -29,7 +29,7 @@ export class TlsSockets {
   readonly #deps: ExtraDeps;
   readonly #port: TlsPort;
   readonly #opener: SocketOpener;
-  #move: Move | undefined;
+  #move: TlsMove | undefined;
 
   constructor(deps: ExtraDeps, port: TlsPort) {
     this.#deps = deps;
@@ -48,11 +48,11 @@ export class TlsSockets {
   open(path: PathMeasurement): void {
     const { platform, movedMs } = this.#deps;
     const recent = movedMs.filter((ms) => Math.abs(platform.clock.nowMs() - ms) < MOVES_PERIOD_MS);
-    if (recent.length < MOVES_MAX) this.#opener.start(this.#newUse(path));
+    if (recent.length < MOVES_MAX) this.#opener.start(this.#newAttemptOptions(path));
   }
 
   onSignal(signal: PortSignal, path: PathMeasurement): void {
-    this.#opener.onSignal(signal, this.#newUse(path));
+    this.#opener.onSignal(signal, this.#newAttemptOptions(path));
   }
 
   close(): void {
@@ -61,7 +61,7 @@ export class TlsSockets {
     this.parallel?.close();
   }
 
-  #newUse(path: PathMeasurement): SocketUse {
+  #newAttemptOptions(path: PathMeasurement): SocketAttemptOptions {
     const address = this.#deps.first.remoteAddress?.();
     const attempt: Attempt = { address, path, offered: [], named: new Map() };
     return { address, streamOf: (socket, role) => this.#streamOf(attempt, socket, role) };
@@ -69,7 +69,7 @@ export class TlsSockets {
 
   #streamOf(attempt: Attempt, socket: TlsSocket, role: Role): TlsStream {
     const stream: TlsStream = new TlsStream(this.#deps, socket, role, {
-      onVerified: () => this.#offer(attempt),
+      onVerified: () => this.#chooseSockets(attempt),
       onFrame: (kind, [channel = -1]) => {
         if (kind !== STREAM_KIND.choice || !this.#onChoice(attempt, stream, channel))
           stream.close();
@@ -79,7 +79,7 @@ export class TlsSockets {
   }
 
   /** [EXT-8] Both devices dial, so there may be surplus sockets. The WebRTC connection's initiator chooses two. */
-  #offer(attempt: Attempt): void {
+  #chooseSockets(attempt: Attempt): void {
     const { parties, channels } = this.#deps;
     const verified = this.#opener.streams.filter(({ isVerified }) => isVerified);
     if (!parties.initiator || verified.length < channels.length || attempt.offered.length > 0)
@@ -98,7 +98,7 @@ export class TlsSockets {
     named.set(channel, stream);
     const streams = channels.flatMap((_, number) => named.get(number) ?? []);
     if (streams.filter(({ isVerified }) => isVerified).length < channels.length) return true;
-    this.#move = new Move(this.#deps, streams, path, () => this.#onBegun(attempt, streams));
+    this.#move = new TlsMove(this.#deps, streams, path, () => this.#onBegun(attempt, streams));
     if (parties.initiator) this.#move.begin();
     else streams.forEach(sendChoice);
     return true;

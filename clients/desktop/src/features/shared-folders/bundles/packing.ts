@@ -3,8 +3,8 @@
 import {
   type BundleContent,
   decodeStoredBatch,
-  LINE_BYTES,
   MANIFEST_BYTES_MAX,
+  MANIFEST_ENTRY_BYTES,
   packedBytesOf,
 } from '@rockpool/client-core/folders';
 import type { Bytes } from '@rockpool/protocol';
@@ -39,13 +39,13 @@ export interface Packing {
 
 export async function pack(ledger: Ledger, packing: Packing): Promise<Packed> {
   const packed: Packed = { batches: [], files: new Map() };
-  let [bytes, manifestBytes] = [LINE_BYTES, 0];
+  let [bytes, manifestBytes] = [MANIFEST_ENTRY_BYTES, 0];
   for (const id of packing.ids) {
     await pace(packing.stop);
     const batch = ledger.batches.get(id);
     if (batch === undefined) continue;
     const files = [...filesOf(ledger, id, batch, packing)].filter(([it]) => !packed.files.has(it));
-    const lines = batch.length + LINE_BYTES * (1 + files.length);
+    const lines = batch.length + MANIFEST_ENTRY_BYTES * (1 + files.length);
     const added = files.reduce((sum, [, size]) => sum + packedBytesOf(size), lines);
     if (bytes + added > Math.min(packing.bytesMax, packing.freeBytesFor(id))) continue;
     packed.batches.push(batch);
@@ -89,8 +89,8 @@ function wholeBytesOf({ batches }: Ledger, id: string): number {
   if (known !== undefined) return known;
   const batch = batches.get(id);
   const bytes = (batch ? decodeStoredBatch(batch).changes : []).reduce(
-    (sum, { size }) => sum + LINE_BYTES + packedBytesOf(size),
-    summary.size + 2 * LINE_BYTES,
+    (sum, { size }) => sum + MANIFEST_ENTRY_BYTES + packedBytesOf(size),
+    summary.size + 2 * MANIFEST_ENTRY_BYTES,
   );
   wholeBytes.set(summary, bytes);
   return bytes;
@@ -112,9 +112,9 @@ function filesOf(
     return kind === 'file' && size > 0 && isInIndex && isHere && !had.has(data);
   });
   const files = new Map<string, number>();
-  let bytes = batch.length + 2 * LINE_BYTES;
+  let bytes = batch.length + 2 * MANIFEST_ENTRY_BYTES;
   for (const { data, size } of needed.sort((a, b) => a.size - b.size)) {
-    bytes += files.has(data) ? 0 : LINE_BYTES + packedBytesOf(size);
+    bytes += files.has(data) ? 0 : MANIFEST_ENTRY_BYTES + packedBytesOf(size);
     if (bytes <= bytesMax) files.set(data, size);
   }
   return files;

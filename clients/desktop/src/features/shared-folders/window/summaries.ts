@@ -4,7 +4,7 @@
 import { hash } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClientView } from '@rockpool/client-core';
-import type { FolderDetails, FolderHere, FolderSummary } from '@rockpool/client-core/window';
+import type { FolderDetails, FolderSummary, LocalFolderStatus } from '@rockpool/client-core/window';
 import type { RequestContext } from '../../../agent/request.ts';
 import { backupChoiceOf, isInBackup } from '../backup-facts.ts';
 import { questionOf } from '../folder-errors.ts';
@@ -54,7 +54,7 @@ export function summariesOf(view: ClientView, folders: SharedFolders): readonly 
   });
 }
 
-function hereOf({ folders, folder }: Subject): FolderHere {
+function hereOf({ folders, folder }: Subject): LocalFolderStatus {
   const { settings, context, puller, scanner, failure } = folder;
   const { counts, lacked, batches } = context.ledger;
   const needed = isOnDemand(settings) ? { files: 0, bytes: 0 } : lacked;

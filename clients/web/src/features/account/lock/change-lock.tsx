@@ -4,7 +4,7 @@ import { type Bytes, fromHex, toHex } from '@rockpool/protocol';
 import { useEffect, useState } from 'react';
 import english from '../../../../messages/en/lock.json' with { type: 'json' };
 import type { BrowserStorage } from '../../../platform/adapters/browser-storage.ts';
-import { browserPlaces } from '../../../platform/adapters/lock/browser-places.ts';
+import { browserLockStores } from '../../../platform/adapters/lock/browser-places.ts';
 import { type Lock, turnLockOff, turnLockOn } from '../../../platform/adapters/lock/convert.ts';
 import { createLock, SALT_BYTES } from '../../../platform/adapters/lock/lock-record.ts';
 import {
@@ -19,7 +19,7 @@ import { useServices, useView } from '../../../platform/services.ts';
 import { Button } from '../../../ui/button.tsx';
 import { Caution } from '../../../ui/caution.tsx';
 import { Failure } from '../../../ui/failure.tsx';
-import { ownError } from '../../../ui/own-error.ts';
+import { pageError } from '../../../ui/own-error.ts';
 import { ProgressBar } from '../../../ui/progress-bar.tsx';
 import { Step } from '../../../ui/step.tsx';
 import { isLeaveGuarded, releaseLeaveGuards } from '../../../ui/use-leave-guard.ts';
@@ -49,7 +49,9 @@ export function ChangeLock(props: {
     const rpId = me?.passkeys[0]?.rpId ?? location.hostname;
     setFailure(undefined);
     setState('asking');
-    const confirmed = lock ? await confirmEnd(lock, passkeys) : await beginLock(rpId, passkeys);
+    const confirmed = lock
+      ? await confirmTurningOff(lock, passkeys)
+      : await beginLock(rpId, passkeys);
     if (typeof confirmed === 'string') {
       setFailure(confirmed);
       return setState('explaining');
@@ -58,7 +60,7 @@ export function ChangeLock(props: {
     const storage = await props.takeStorage();
     await hideNotificationTexts();
     const turn = lock === undefined ? turnLockOn : turnLockOff;
-    await turn(await browserPlaces(storage), confirmed, setShare);
+    await turn(await browserLockStores(storage), confirmed, setShare);
     releaseLeaveGuards();
     // The URL must not name this dialog, or the dialog would open again after the reload.
     places.replace({ ...places.current(), dialog: undefined });
@@ -118,7 +120,7 @@ async function beginLock(rpId: string, passkeys: readonly Bytes[]): Promise<Conf
  * Asks for a passkey before the lock is turned off. Any passkey of the account is accepted, so that somebody who has
  * lost the lock's own passkey can still turn the lock off from a page that is already unlocked.
  */
-async function confirmEnd(lock: Lock, allow: readonly Bytes[]): Promise<Confirmed> {
+async function confirmTurningOff(lock: Lock, allow: readonly Bytes[]): Promise<Confirmed> {
   const challenge = crypto.getRandomValues(new Uint8Array(CHALLENGE_BYTES));
   const { rpId } = lock.record;
   const answer = await browserPasskeys.authenticate({ rpId, challenge, allow });
@@ -148,7 +150,7 @@ function Explanation() {
 function Failed() {
   return (
     <Step>
-      <Failure error={ownError(t, 'notChanged')} />
+      <Failure error={pageError(t, 'notChanged')} />
       <div className="dialog-actions">
         <Button
           variant="primary"

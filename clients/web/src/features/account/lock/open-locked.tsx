@@ -5,7 +5,7 @@ import type { ReactNode } from 'react';
 import type { BrowserBlobs } from '../../../platform/adapters/blobs.ts';
 import { setPageStorage } from '../../../platform/adapters/borrowed-computer.ts';
 import type { BrowserStorage, OpenedLock } from '../../../platform/adapters/browser-storage.ts';
-import { browserPlaces } from '../../../platform/adapters/lock/browser-places.ts';
+import { browserLockStores } from '../../../platform/adapters/lock/browser-places.ts';
 import { finishLocking, type Lock, turnLockOff } from '../../../platform/adapters/lock/convert.ts';
 import {
   fileFrom,
@@ -43,7 +43,7 @@ export async function openLocked(
   addEventListener('pageshow', ({ persisted }) => {
     if (persisted) location.reload();
   });
-  const places = await browserPlaces(storage);
+  const places = await browserLockStores(storage);
   const record = decodeLock(lockRow);
   const lock = await new Promise<Lock>((resolve) => {
     const convert = async (cipher: Lock['cipher'], report: (share: number) => void) => {

@@ -8,7 +8,7 @@ import { Button } from '../../../ui/button.tsx';
 import { DEVICE_KINDS } from '../../../ui/device-words.ts';
 import { Dialog } from '../../../ui/dialog.tsx';
 import { Failure } from '../../../ui/failure.tsx';
-import { ownError } from '../../../ui/own-error.ts';
+import { pageError } from '../../../ui/own-error.ts';
 import { useAction } from '../../../ui/use-action.ts';
 import { dateInWords } from '../../../ui/words.ts';
 import './make-room.css';
@@ -35,7 +35,7 @@ export function RemoveDevices({ error: first, signIn, onClose }: Props) {
     .map(({ deviceId }) => deviceId);
   const remove = async () => {
     const done = await run(async () =>
-      chosenIds.length > 0 ? signIn(chosenIds) : { ok: false, error: ownError(t, 'none') },
+      chosenIds.length > 0 ? signIn(chosenIds) : { ok: false, error: pageError(t, 'none') },
     );
     if (!done.ok && done.error.devices) setDevices(done.error.devices);
   };

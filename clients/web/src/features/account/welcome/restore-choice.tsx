@@ -12,7 +12,7 @@ const INFO_BYTES_MAX = 1024;
  * The form cannot be submitted until the server has said whether it keeps backups, or until this time has passed.
  * Otherwise somebody who submits quickly would get a different default.
  */
-const ANSWER_WAIT_MS = 5_000;
+const BACKUP_INFO_TIMEOUT_MS = 5_000;
 
 /** Returns the switch and its value, which is false while the switch is not shown. */
 export function useRestoreChoice(isNeeded: boolean) {
@@ -28,7 +28,7 @@ export function useRestoreChoice(isNeeded: boolean) {
     void ask()
       .catch(() => setOn(undefined))
       .then(() => setAsked(true));
-    const timer = setTimeout(() => setAsked(true), ANSWER_WAIT_MS);
+    const timer = setTimeout(() => setAsked(true), BACKUP_INFO_TIMEOUT_MS);
     return () => clearTimeout(timer);
   }, [isNeeded]);
   const control = isOn !== undefined && (

@@ -26,7 +26,7 @@ import { t } from './texts.ts';
 import { canCreate, canPair, welcomeWords } from './welcome-words.ts';
 
 /** The screens that can be opened from the welcome page. Each name is also the text key of the screen's title. */
-type Way = 'usePaperKey' | 'withLink' | 'inApp' | 'withPaperKey';
+type WelcomeScreen = 'usePaperKey' | 'withLink' | 'inApp' | 'withPaperKey';
 
 const JoinWithPaperKey = contentOnUse(
   async () => (await import('./join-with-paper-key.tsx')).JoinWithPaperKey,
@@ -45,7 +45,7 @@ export function Welcome(props: {
   const view = useView();
   const { rockpool, isStartedAnew } = useServices();
   const { busy, error, run, forgetError } = useAction();
-  const [way, setWay] = useState<{ readonly name: Way; readonly isOpen: boolean }>();
+  const [way, setWay] = useState<{ readonly name: WelcomeScreen; readonly isOpen: boolean }>();
   const [name, setName] = useState('');
   const nameForm = useRef<HTMLFormElement>(null);
   const paperCode = useRef<string>(undefined);
@@ -73,7 +73,7 @@ export function Welcome(props: {
       </WelcomeFrame>
     );
   }
-  const wayButton = (to: Way, variant: 'primary' | 'plain' | 'quiet') => (
+  const wayButton = (to: WelcomeScreen, variant: 'primary' | 'plain' | 'quiet') => (
     <Button
       variant={variant}
       autoFocus={way?.name === to}
@@ -109,7 +109,7 @@ export function Welcome(props: {
   const options = (
     <>
       {restore.control}
-      <OtherWays signsIn={signsIn} isBusy={busy || waiting} run={run} wayButton={wayButton} />
+      <SignInOptions signsIn={signsIn} isBusy={busy || waiting} run={run} wayButton={wayButton} />
     </>
   );
   return (
@@ -148,11 +148,11 @@ export function Welcome(props: {
   );
 }
 
-function OtherWays(props: {
+function SignInOptions(props: {
   readonly signsIn: boolean;
   readonly isBusy: boolean;
   readonly run: ReturnType<typeof useAction>['run'];
-  readonly wayButton: (to: Way, variant: 'plain' | 'quiet') => ReactNode;
+  readonly wayButton: (to: WelcomeScreen, variant: 'plain' | 'quiet') => ReactNode;
 }) {
   const { signsIn, isBusy, run, wayButton } = props;
   const { arrival, server, capabilities } = useView();

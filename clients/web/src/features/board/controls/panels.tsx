@@ -11,7 +11,7 @@ import { t } from '../texts.ts';
 
 export type PanelName = 'shapes' | 'erased' | 'keys';
 
-const SHAPES_SHOWN = 50;
+const SHAPES_PER_PAGE = 50;
 const KEYS = [
   'arrows',
   'enter',
@@ -55,7 +55,7 @@ function Panel(props: {
 /** Lists the shapes, the topmost first. */
 export function ShapeList(props: { readonly editor: Editor; readonly onClose: () => void }) {
   const { editor } = props;
-  const [count, setCount] = useState(SHAPES_SHOWN);
+  const [count, setCount] = useState(SHAPES_PER_PAGE);
   const { sorted } = editor.model;
   return (
     <Panel title={t('list')} onClose={props.onClose}>
@@ -77,7 +77,7 @@ export function ShapeList(props: { readonly editor: Editor; readonly onClose: ()
           ))}
       </ul>
       {sorted.length > count && (
-        <Button onClick={() => setCount(count + SHAPES_SHOWN)}>{t('more')}</Button>
+        <Button onClick={() => setCount(count + SHAPES_PER_PAGE)}>{t('more')}</Button>
       )}
     </Panel>
   );
@@ -86,7 +86,7 @@ export function ShapeList(props: { readonly editor: Editor; readonly onClose: ()
 /** Lists what anybody has erased, the newest first. */
 export function ErasedList(props: { readonly editor: Editor; readonly onClose: () => void }) {
   const { editor, onClose } = props;
-  const [count, setCount] = useState(SHAPES_SHOWN);
+  const [count, setCount] = useState(SHAPES_PER_PAGE);
   const { erased } = editor.model;
   return (
     <Panel title={t('erased')} onClose={onClose}>
@@ -108,7 +108,7 @@ export function ErasedList(props: { readonly editor: Editor; readonly onClose: (
         })}
       </ul>
       {erased.length > count && (
-        <Button onClick={() => setCount(count + SHAPES_SHOWN)}>{t('more')}</Button>
+        <Button onClick={() => setCount(count + SHAPES_PER_PAGE)}>{t('more')}</Button>
       )}
     </Panel>
   );

@@ -8,7 +8,7 @@ import { addCopies, addImages, beginTyping, endTyping, eraseSelection, type } fr
 import { describe } from './describe.ts';
 import type { Editor } from './editor.ts';
 
-const MARK_TYPE = 'application/x-rockpool-shapes';
+const TOKEN_MIME_TYPE = 'application/x-rockpool-shapes';
 
 type Transfer = Pick<DataTransfer, 'getData' | 'setData'> & { readonly files: Iterable<Blob> };
 
@@ -25,7 +25,7 @@ export function copy(editor: Editor, data: Transfer, isCut: boolean): boolean {
   copied = { mark: newId(), shapes, pieces };
   const words = shapes.map((it) => (it.body.kind === 'text' ? it.body.text : describe(it)));
   data.setData('text/plain', words.join('\n'));
-  data.setData(MARK_TYPE, copied.mark);
+  data.setData(TOKEN_MIME_TYPE, copied.mark);
   if (isCut) eraseSelection(editor);
   else editor.say(t('said.copied', { count: shapes.length }));
   return true;
@@ -36,7 +36,7 @@ export function paste(editor: Editor, data: Transfer): void {
   endTyping(editor);
   const { x, y } = editor.state.camera;
   const point = editor.motion.pointer ?? [x, y];
-  const [files, mark] = [[...data.files], data.getData(MARK_TYPE)];
+  const [files, mark] = [[...data.files], data.getData(TOKEN_MIME_TYPE)];
   if (files.length > 0) void addImages(editor, files);
   else if (mark === '') {
     beginTyping(editor, point);

@@ -1,15 +1,15 @@
 // The commands that buttons and keys apply to the selection, and the steps of typing a text and adding an image.
 
 import { logged } from '../../../platform/log.ts';
-import { areaOf, showing } from '../model/camera.ts';
+import { areaOf, pannedToShow } from '../model/camera.ts';
 import { frameOf, middleOf, moved, storedBox } from '../model/geometry.ts';
 import {
-  lastShapeOf,
   newId,
   type Patch,
   type Point,
   type Shape,
   type Style,
+  shapeEvenIfErased,
 } from '../model/shape.ts';
 import { type SmallImage, smallImage } from '../paint/images.ts';
 import { LINE_PIXELS, textScaleOf } from '../paint/outline.ts';
@@ -40,7 +40,9 @@ export function eraseSelection(editor: Editor): void {
 export function restore(editor: Editor, shapes: readonly Shape[]): void {
   if (!editor.commit(draftOf(shapes))) return;
   editor.select(shapes);
-  editor.set({ camera: showing(editor.state.camera, middleOf(frameOf(shapes) ?? [0, 0, 0, 0])) });
+  editor.set({
+    camera: pannedToShow(editor.state.camera, middleOf(frameOf(shapes) ?? [0, 0, 0, 0])),
+  });
   editor.say(t('said.restored', { count: shapes.length }));
 }
 
@@ -88,13 +90,13 @@ export function goToShape(editor: Editor, shape: Shape): void {
   const { sorted } = editor.model;
   const pointer = middleOf(shape.box);
   editor.select([shape]);
-  editor.set({ camera: showing(editor.state.camera, pointer) });
+  editor.set({ camera: pannedToShow(editor.state.camera, pointer) });
   editor.move({ pointer });
   const place = { number: sorted.indexOf(shape) + 1, count: sorted.length };
   editor.say(t('said.shape', { shape: describe(shape), ...place }));
 }
 
-export function saySelection(editor: Editor): void {
+export function announceSelection(editor: Editor): void {
   const { selected } = editor;
   const [only] = selected;
   const count = selected.length;
@@ -146,14 +148,14 @@ export function endTyping(editor: Editor): void {
   editor.set({ typing: undefined });
   editor.move({ draft: NO_DRAFT });
   if (text !== textBefore) {
-    const stored = lastShapeOf(id, editor.model.get);
+    const stored = shapeEvenIfErased(id, editor.model.get);
     const typed = stored ? withText(stored, text, textScaleOf(stored, textOf(stored))) : typing;
     editor.commit(new Map([[id, text.trim() === '' ? undefined : typed]]));
   }
   const shape = editor.model.shape(id);
   if (shape === undefined) return;
   editor.select([shape]);
-  saySelection(editor);
+  announceSelection(editor);
 }
 
 /**
@@ -184,7 +186,7 @@ function addImage(editor: Editor, small: SmallImage, offset: number): void {
   const pieces = new Map(small.pieces.map((piece, at) => [at + image, piece]));
   if (!editor.commit(draftOf([shape]), pieces)) return;
   editor.select([shape]);
-  saySelection(editor);
+  announceSelection(editor);
 }
 
 /** Returns the selected shapes and the frame around them, including any drag in progress. */

@@ -14,12 +14,12 @@ import {
   isDeleted,
   LAYER,
   LAYER_MAX,
-  lastShapeOf,
   type Patch,
   type Point,
   patchOf,
   type Shape,
   type Style,
+  shapeEvenIfErased,
 } from '../model/shape.ts';
 import { UndoHistory } from '../model/undo-history.ts';
 
@@ -156,7 +156,7 @@ export class Editor {
     const { model } = this;
     const added = [...draft].filter(([id, shape]) => shape && !model.shape(id)).length;
     const isFull = added > 0 && model.count + added > SHAPES_MAX;
-    const patch = new Map(patchOf(draft, (id) => lastShapeOf(id, model.get)));
+    const patch = new Map(patchOf(draft, (id) => shapeEvenIfErased(id, model.get)));
     for (const [id, shape] of draft) {
       const isErased = model.get(ERASED + id) === 1;
       // Committing an erased shape restores it, and erasing it a second time writes nothing.

@@ -19,7 +19,7 @@ import {
   STEPS_PER_PIXEL,
 } from '../model/shape.ts';
 import { t } from '../texts.ts';
-import { beginTyping, saySelection } from './commands.ts';
+import { announceSelection, beginTyping } from './commands.ts';
 import { describe } from './describe.ts';
 import { draftOf, type Editor } from './editor.ts';
 import { beginSelecting, type Gesture, type Press } from './selecting.ts';
@@ -112,7 +112,7 @@ function beginShape(
       const { point = from, isConstrained = false } = moves.at(-1) ?? {};
       const [, , across, down] = between(from, point);
       if (!isConstrained) shape = shapeOf(across, down);
-      else shape = shapeOf(...(isStraight ? inWholeAngles : asSquare)(across, down));
+      else shape = shapeOf(...(isStraight ? snappedToAngle : asSquare)(across, down));
       editor.move({ draft: draftOf([shape]) });
     },
     end() {
@@ -123,7 +123,7 @@ function beginShape(
       }
       if (!editor.commit(draftOf([shape]))) return;
       editor.select([shape]);
-      saySelection(editor);
+      announceSelection(editor);
     },
   };
 }
@@ -134,7 +134,7 @@ function asSquare(across: number, down: number): Point {
 }
 
 /** Rounds the direction of a vector to a multiple of 15 degrees. */
-function inWholeAngles(across: number, down: number): Point {
+function snappedToAngle(across: number, down: number): Point {
   const angle = (Math.round((Math.atan2(down, across) * 12) / Math.PI) * Math.PI) / 12;
   const length = Math.hypot(across, down);
   return [length * Math.cos(angle), length * Math.sin(angle)];

@@ -4,7 +4,7 @@
 import type { Id } from '@rockpool/client-core';
 import type { PageStorage } from '../../../platform/adapters/borrowed-computer.ts';
 import { log } from '../../../platform/log.ts';
-import { showing } from '../model/camera.ts';
+import { pannedToShow } from '../model/camera.ts';
 import { middleOf } from '../model/geometry.ts';
 import { BODY, isSame, type Patch, type Shape } from '../model/shape.ts';
 import { draftOf, type Editor } from './editor.ts';
@@ -21,7 +21,7 @@ export class SavedTyping {
    * the person leaves the pool.
    */
   readonly #key: string;
-  #kept: Typed | undefined;
+  #saved: Typed | undefined;
 
   constructor(storage: PageStorage, userId: Id, poolId: Id) {
     this.#storage = storage;
@@ -40,15 +40,15 @@ export class SavedTyping {
       last = typing;
       if (typing?.body.kind !== 'text') return;
       const { text } = typing.body;
-      if (text !== textBefore && text.trim() !== '') this.#keep({ typing, textBefore });
-      else if (this.#kept?.typing.id === typing.id) this.#keep(undefined);
+      if (text !== textBefore && text.trim() !== '') this.#save({ typing, textBefore });
+      else if (this.#saved?.typing.id === typing.id) this.#save(undefined);
     });
   }
 
   onStored(patch: Patch): void {
-    if (this.#kept === undefined) return;
-    const { id, body } = this.#kept.typing;
-    if (isSame(patch.get(BODY + id), body)) this.#keep(undefined);
+    if (this.#saved === undefined) return;
+    const { id, body } = this.#saved.typing;
+    if (isSame(patch.get(BODY + id), body)) this.#save(undefined);
   }
 
   /** Reopens the text field with the text that an earlier page saved. Call this once the board has been read. */
@@ -58,15 +58,19 @@ export class SavedTyping {
     const { typing, textBefore }: Typed = JSON.parse(stored);
     // The earlier page may have been closed after it stored the shape, but before it removed the saved text.
     if (isSame(editor.model.get(BODY + typing.id), typing.body)) {
-      this.#keep(undefined);
+      this.#save(undefined);
       return;
     }
-    editor.set({ typing, textBefore, camera: showing(editor.state.camera, middleOf(typing.box)) });
+    editor.set({
+      typing,
+      textBefore,
+      camera: pannedToShow(editor.state.camera, middleOf(typing.box)),
+    });
     editor.move({ draft: draftOf([typing]) });
   }
 
-  #keep(typed: Typed | undefined): void {
-    this.#kept = typed;
+  #save(typed: Typed | undefined): void {
+    this.#saved = typed;
     try {
       if (typed === undefined) this.#storage.removeItem(this.#key);
       else this.#storage.setItem(this.#key, JSON.stringify(typed));

@@ -3,18 +3,18 @@
 
 import { shortcutKeyOf } from '../../../shell/shortcuts.ts';
 import { singleKeysOff } from '../../../shell/use-keyboard.ts';
-import { panned, showing, zoomed } from '../model/camera.ts';
+import { panned, pannedToShow, zoomed } from '../model/camera.ts';
 import { middleOf, moved } from '../model/geometry.ts';
 import type { Point } from '../model/shape.ts';
 import { t } from '../texts.ts';
 import {
+  announceSelection,
   beginTyping,
   bringToFront,
   chooseTool,
   duplicate,
   eraseSelection,
   goToShape,
-  saySelection,
   selectionFrame,
   step,
 } from './commands.ts';
@@ -111,7 +111,9 @@ export class KeyboardInput {
   #onKey(event: KeyboardEvent): boolean {
     if (event.key === 'Escape') return this.#onEscape();
     const run =
-      event.ctrlKey || event.metaKey ? this.#withControl(event) : this.#withoutControl(event);
+      event.ctrlKey || event.metaKey
+        ? this.#commandWithControl(event)
+        : this.#commandWithoutControl(event);
     if (run === undefined || event.altKey) return false;
     this.finish();
     // The focus moves to the canvas, because the command may remove the focused button, or choose a tool that is then
@@ -121,7 +123,7 @@ export class KeyboardInput {
     return true;
   }
 
-  #withControl({ key, code, shiftKey }: KeyboardEvent): (() => void) | undefined {
+  #commandWithControl({ key, code, shiftKey }: KeyboardEvent): (() => void) | undefined {
     const editor = this.#editor;
     const commands: Readonly<Record<string, () => void>> = {
       z: () => step(editor, shiftKey ? 'redo' : 'undo'),
@@ -129,13 +131,13 @@ export class KeyboardInput {
       d: () => duplicate(editor),
       a: () => {
         editor.select(editor.model.sorted);
-        saySelection(editor);
+        announceSelection(editor);
       },
     };
     return commands[shortcutKeyOf({ key, code })];
   }
 
-  #withoutControl({ key, code, shiftKey, target }: KeyboardEvent): (() => void) | undefined {
+  #commandWithoutControl({ key, code, shiftKey, target }: KeyboardEvent): (() => void) | undefined {
     const editor = this.#editor;
     if (key === 'Delete' || key === 'Backspace') return () => eraseSelection(editor);
     if (singleKeysOff.isSet() && target !== this.#surface) return undefined;
@@ -175,7 +177,7 @@ export class KeyboardInput {
     if (editor.selected.length === 0) return false;
     this.#surface.focus();
     editor.select([]);
-    saySelection(editor);
+    announceSelection(editor);
     return true;
   }
 
@@ -187,7 +189,7 @@ export class KeyboardInput {
   #moveCursor(pointer: Point): void {
     const editor = this.#editor;
     editor.move({ pointer, isKeyboard: true });
-    editor.set({ camera: showing(editor.state.camera, pointer) });
+    editor.set({ camera: pannedToShow(editor.state.camera, pointer) });
   }
 
   #onArrow([right, down]: Point, { shiftKey, altKey, ctrlKey, metaKey }: KeyboardEvent): void {

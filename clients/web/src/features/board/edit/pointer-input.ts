@@ -19,7 +19,7 @@ export class PointerInput {
   readonly #surface: HTMLElement;
   readonly #keys: KeyboardInput;
   /** The last screen position of each pressed pointer, by pointer id. */
-  readonly #down = new Map<number, Point>();
+  readonly #pressedPointers = new Map<number, Point>();
   #gesture: Gesture | undefined;
   #isPenDown = false;
   /** Once a pen has been used, touches only move the camera, because the hand also rests on the screen between strokes. */
@@ -75,29 +75,30 @@ export class PointerInput {
     if (wasTyping) return;
     this.#isPenDown = event.pointerType === 'pen';
     this.#hasPen ||= this.#isPenDown;
-    if (this.#isPenDown) this.#down.clear();
+    if (this.#isPenDown) this.#pressedPointers.clear();
     this.#surface.setPointerCapture(event.pointerId);
-    this.#down.set(event.pointerId, this.#onScreen(event));
+    this.#pressedPointers.set(event.pointerId, this.#onScreen(event));
     const press = this.#pressOf(event);
     this.#cancel();
     editor.move({ pointer: press.point, isKeyboard: false });
     const isHand = this.#hasPen && event.pointerType === 'touch';
-    const isCamera = isHand || this.#down.size > 1 || event.button !== 0 || this.#keys.isSpaceHeld;
+    const isCamera =
+      isHand || this.#pressedPointers.size > 1 || event.button !== 0 || this.#keys.isSpaceHeld;
     if (!isCamera) this.#gesture = beginGesture(editor, press);
   }
 
   #onMove(event: PointerEvent): void {
     const editor = this.#editor;
-    const before = this.#down.get(event.pointerId);
-    if (before === undefined && (this.#down.size > 0 || this.#keys.isDrawing)) return;
+    const before = this.#pressedPointers.get(event.pointerId);
+    if (before === undefined && (this.#pressedPointers.size > 0 || this.#keys.isDrawing)) return;
     const corner = this.#surface.getBoundingClientRect();
     const now = this.#onScreen(event, corner);
-    if (before !== undefined) this.#down.set(event.pointerId, now);
+    if (before !== undefined) this.#pressedPointers.set(event.pointerId, now);
     if (this.#gesture !== undefined) {
       const all = event.getCoalescedEvents?.() ?? [];
       this.#gesture.move((all.length > 0 ? all : [event]).map((it) => this.#pressOf(it, corner)));
     } else if (before !== undefined) {
-      const other = [...this.#down].find(([id]) => id !== event.pointerId)?.[1];
+      const other = [...this.#pressedPointers].find(([id]) => id !== event.pointerId)?.[1];
       this.#moveCamera(before, now, other);
     }
     editor.move({ pointer: toBoard(editor.state.camera, now), isKeyboard: false });
@@ -113,7 +114,7 @@ export class PointerInput {
   }
 
   #onUp(event: PointerEvent): void {
-    if (!this.#down.delete(event.pointerId)) return;
+    if (!this.#pressedPointers.delete(event.pointerId)) return;
     this.#isPenDown = false;
     const gesture = this.#gesture;
     if (event.type === 'pointercancel') this.#cancel();
@@ -128,7 +129,7 @@ export class PointerInput {
     if (this.#gesture === undefined) return;
     event.preventDefault();
     if (event.key !== 'Escape') return;
-    this.#down.clear();
+    this.#pressedPointers.clear();
     this.#isPenDown = false;
     this.#cancel();
   }

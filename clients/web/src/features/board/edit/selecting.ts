@@ -11,7 +11,7 @@ import {
   storedBox,
 } from '../model/geometry.ts';
 import type { Box, Point, Shape } from '../model/shape.ts';
-import { saySelection, selectionFrame } from './commands.ts';
+import { announceSelection, selectionFrame } from './commands.ts';
 import { draftOf, type Editor } from './editor.ts';
 
 export interface Press {
@@ -124,7 +124,7 @@ export function commitSelection(editor: Editor): void {
     return stored && dragged ? { ...stored, box: dragged.box } : [];
   });
   editor.commit(draftOf(shapes));
-  saySelection(editor);
+  announceSelection(editor);
 }
 
 function beginArea(editor: Editor, from: Point, kept: readonly Shape[]): Gesture {
@@ -139,7 +139,7 @@ function beginArea(editor: Editor, from: Point, kept: readonly Shape[]): Gesture
       const area = normalised(between(from, to));
       editor.move({ selectingFrom: undefined });
       editor.select([...kept, ...editor.model.sorted.filter(({ box }) => contains(area, box))]);
-      saySelection(editor);
+      announceSelection(editor);
     },
   };
 }

@@ -10,12 +10,12 @@ import {
   idOf,
   isPieceKey,
   isSameShape,
-  lastShapeOf,
   type Patch,
   type Shape,
+  shapeEvenIfErased,
   shapeOf,
 } from './shape.ts';
-import { asClient, decodePatch, ROOT, splitPatch } from './updates.ts';
+import { decodePatch, ROOT, splitPatch, withClientId } from './updates.ts';
 
 /**
  * A record's `order` is used as its Yjs client id. Records with the same `order` get the next free ids, and at most
@@ -26,7 +26,7 @@ const SAME_ORDER_MAX = 256;
  * Erasing many shapes at once takes several records, so records whose `order` is this close count as one erasure. The
  * `order` is a timestamp with 2,048 steps per millisecond, so this is 200 ms.
  */
-const ONE_ERASURE_ORDERS = 200 * 2_048;
+const ERASURE_ORDER_GAP_MAX = 200 * 2_048;
 
 export interface ShapeChange {
   readonly before?: Shape | undefined;
@@ -59,7 +59,7 @@ export class BoardModel {
   #values = this.#doc.getMap(ROOT);
   #unstored: readonly PendingChange[] = [];
   /** The newest value of each key in `#unstored`. */
-  readonly #own = new Map<string, unknown>();
+  readonly #unstoredValues = new Map<string, unknown>();
   #sorted: Shape[] | undefined = [];
 
   subscribe(listener: (change: ModelChange) => void): () => void {
@@ -67,7 +67,7 @@ export class BoardModel {
     return () => this.#listeners.delete(listener);
   }
 
-  readonly get = (key: string): unknown => this.#own.get(key) ?? this.#values.get(key);
+  readonly get = (key: string): unknown => this.#unstoredValues.get(key) ?? this.#values.get(key);
 
   readonly shape = (id: string): Shape | undefined => this.#shapes.get(id);
 
@@ -87,9 +87,9 @@ export class BoardModel {
     const lists: Shape[][] = [];
     let laterOrder = Number.POSITIVE_INFINITY;
     for (const [id, { order }] of all) {
-      const shape = this.get(ERASED + id) === 1 ? lastShapeOf(id, this.get) : undefined;
+      const shape = this.get(ERASED + id) === 1 ? shapeEvenIfErased(id, this.get) : undefined;
       if (shape === undefined) continue;
-      if (laterOrder - order > ONE_ERASURE_ORDERS) lists.push([]);
+      if (laterOrder - order > ERASURE_ORDER_GAP_MAX) lists.push([]);
       lists.at(-1)?.push(shape);
       laterOrder = order;
     }
@@ -111,10 +111,10 @@ export class BoardModel {
           if (count > 0 && isTimeUp()) break;
           count++;
           const patch = decodePatch(update);
-          const client = this.#freeClient(order);
+          const client = this.#unusedClientId(order);
           this.hasUnreadable ||= patch === undefined;
           if (patch === undefined || client === undefined) continue;
-          Y.applyUpdate(this.#doc, asClient(update, client));
+          Y.applyUpdate(this.#doc, withClientId(update, client));
           keys.push(...patch.keys());
           this.origins.add(record, patch);
           const own = this.#unstored.find(
@@ -138,7 +138,7 @@ export class BoardModel {
   change(patch: Patch): readonly PendingChange[] {
     const parts = splitPatch(patch).map(([part, update]) => ({ patch: part, update }));
     this.#unstored = [...this.#unstored, ...parts];
-    for (const [key, value] of patch) this.#own.set(key, value);
+    for (const [key, value] of patch) this.#unstoredValues.set(key, value);
     this.#refresh(patch.keys());
     return parts;
   }
@@ -150,7 +150,7 @@ export class BoardModel {
 
   /** Forgets everything, before the board is read again. */
   clear(): void {
-    const keys = [...this.#values.keys(), ...this.#own.keys()];
+    const keys = [...this.#values.keys(), ...this.#unstoredValues.keys()];
     this.hasUnreadable = false;
     this.origins = new Origins();
     this.#doc = new Y.Doc();
@@ -159,7 +159,7 @@ export class BoardModel {
     this.#refresh(keys);
   }
 
-  #freeClient(order: number): number | undefined {
+  #unusedClientId(order: number): number | undefined {
     const { clientID, store } = this.#doc;
     for (let client = order; client < order + SAME_ORDER_MAX; client++) {
       if (client !== clientID && !store.clients.has(client)) return client;
@@ -170,9 +170,9 @@ export class BoardModel {
   #forget(parts: ReadonlySet<PendingChange>): void {
     if (parts.size === 0) return;
     this.#unstored = this.#unstored.filter((it) => !parts.has(it));
-    this.#own.clear();
+    this.#unstoredValues.clear();
     for (const { patch } of this.#unstored)
-      for (const [key, value] of patch) this.#own.set(key, value);
+      for (const [key, value] of patch) this.#unstoredValues.set(key, value);
   }
 
   #refresh(keys: Iterable<string>): void {

@@ -54,7 +54,7 @@ export function fittedTo(camera: Camera, box: Box): Camera {
 }
 
 /** Pans just enough to bring the point on the screen, with a margin. */
-export function showing(camera: Camera, point: Point): Camera {
+export function pannedToShow(camera: Camera, point: Point): Camera {
   const [x, y] = toScreen(camera, point);
   const beyond = (value: number, side: number) => value - clamp(value, side * 0.15, side * 0.85);
   const [across, down] = [beyond(x, camera.width), beyond(y, camera.height)];

@@ -11,12 +11,12 @@ export class Origins {
   readonly erasures = new Map<string, Origin>();
   /** The oldest record that set each shape's body. The keys are shape ids. */
   readonly #creations = new Map<string, Origin>();
-  readonly #keys = new Map<Origin, readonly string[]>();
+  readonly #keysByRecord = new Map<Origin, readonly string[]>();
   #mayHaveDeleted = false;
 
   add({ id, order, isMine = false }: BoardUpdate, patch: Patch): void {
     const origin = { id, order, isMine };
-    this.#keys.set(origin, [...patch.keys()]);
+    this.#keysByRecord.set(origin, [...patch.keys()]);
     for (const [key, value] of patch) {
       const shape = idOf(key);
       const [erasure, creation] = [this.erasures.get(shape), this.#creations.get(shape)];
@@ -42,16 +42,16 @@ export class Origins {
     if (!this.#mayHaveDeleted) return [];
     this.#mayHaveDeleted = false;
     const shapes = new Map([...this.erasures].filter(([shape]) => isDeleted(shape, get)));
-    const images = this.#imagesOf(shapes, get);
+    const images = this.#unusedImages(shapes, get);
     const taken: Id[] = [];
-    for (const [origin, keys] of this.#keys) {
+    for (const [origin, keys] of this.#keysByRecord) {
       const isDue = (key: string) => {
         const deletion = (isPieceKey(key) ? images : shapes).get(idOf(key));
         if (deletion === undefined || deletion.order <= origin.order) return false;
         return origin.isMine || (isOwner && deletion.isMine);
       };
       if (!keys.every(isDue)) continue;
-      this.#keys.delete(origin);
+      this.#keysByRecord.delete(origin);
       taken.push(origin.id);
     }
     return taken;
@@ -61,7 +61,7 @@ export class Origins {
    * Returns the images that no remaining shape uses, each with the newest record that deleted a shape with that image.
    * Several shapes can use one image, because copies share it.
    */
-  #imagesOf(deleted: ReadonlyMap<string, Origin>, get: (key: string) => unknown) {
+  #unusedImages(deleted: ReadonlyMap<string, Origin>, get: (key: string) => unknown) {
     const images = new Map<string | undefined, Origin>();
     for (const [shape, deletion] of [...deleted].sort(([, a], [, b]) => a.order - b.order))
       images.set(imageOf(shape, get), deletion);

@@ -115,7 +115,7 @@ export function isValid(key: string, value: unknown): boolean {
  * validated values.
  */
 export function shapeOf(id: string, get: (key: string) => unknown): Shape | undefined {
-  return get(ERASED + id) === 1 ? undefined : lastShapeOf(id, get);
+  return get(ERASED + id) === 1 ? undefined : shapeEvenIfErased(id, get);
 }
 
 export function isDeleted(id: string, get: (key: string) => unknown): boolean {
@@ -137,7 +137,7 @@ export function contentOf(id: string, get: (key: string) => unknown): Patch {
 }
 
 /** Like `shapeOf`, but also returns a shape that is erased and can be restored. */
-export function lastShapeOf(id: string, get: (key: string) => unknown): Shape | undefined {
+export function shapeEvenIfErased(id: string, get: (key: string) => unknown): Shape | undefined {
   const [body, box, style, layer] = FIELDS.map(([letter]) => get(letter + id));
   if ([body, box, style, layer].includes(undefined) || isDeleted(id, get)) return undefined;
   return { id, body, box, style, layer } as Shape;

@@ -21,7 +21,8 @@ export function encodePatch(patch: Patch): Uint8Array {
 
 type Parts = readonly (readonly [Patch, Uint8Array])[];
 
-const owner = ([key, value]: [string, unknown]) => (value instanceof Uint8Array ? key : idOf(key));
+const groupKeyOf = ([key, value]: [string, unknown]) =>
+  value instanceof Uint8Array ? key : idOf(key);
 
 /**
  * Splits a patch into parts that each fit into a record. The fields of a shape stay together. [BOARD-6] A text, a stroke and a piece
@@ -31,7 +32,7 @@ export function splitPatch(patch: Patch): Parts {
   const recordOf = (entry: [string, unknown]) => {
     const kind = (patch.get(BODY + idOf(entry[0])) as Body | undefined)?.kind;
     const isApart = entry[1] instanceof Uint8Array || kind === 'text' || kind === 'pen';
-    return isApart ? owner(entry) : '';
+    return isApart ? groupKeyOf(entry) : '';
   };
   return [...Map.groupBy(patch, recordOf).values()].flatMap((it) => splitBySize(new Map(it)));
 }
@@ -40,7 +41,7 @@ function splitBySize(patch: Patch): Parts {
   if (patch.size === 0) return [];
   const update = encodePatch(patch);
   if (update.length <= BOARD_UPDATE_BYTES_MAX || patch.size === 1) return [[patch, update]];
-  const groups = [...Map.groupBy(patch, owner).values()];
+  const groups = [...Map.groupBy(patch, groupKeyOf).values()];
   if (groups.length === 1) return [[patch, update]];
   const parts = Math.ceil((1.1 * update.length) / BOARD_UPDATE_BYTES_MAX);
   const size = Math.ceil(groups.length / parts);
@@ -51,7 +52,8 @@ function splitBySize(patch: Patch): Parts {
 
 /** Returns undefined unless the update only sets keys, each once and to a valid value. This function never throws. */
 export function decodePatch(update: Uint8Array): Patch | undefined {
-  if (update.length > BOARD_UPDATE_BYTES_MAX || clientAt(update) === undefined) return undefined;
+  if (update.length > BOARD_UPDATE_BYTES_MAX || clientIdOffset(update) === undefined)
+    return undefined;
   try {
     // A copy is decoded, because the decoder would read past the end of a view into its underlying buffer.
     const { structs, ds } = Y.decodeUpdate(new Uint8Array(update));
@@ -74,8 +76,8 @@ export function decodePatch(update: Uint8Array): Patch | undefined {
 }
 
 /** Rewrites an update to have another Yjs client id. The update must be one that `decodePatch` accepts. */
-export function asClient(update: Uint8Array, client: number): Uint8Array {
-  const at = clientAt(update) ?? 0;
+export function withClientId(update: Uint8Array, client: number): Uint8Array {
+  const at = clientIdOffset(update) ?? 0;
   const head = [...update.subarray(0, at)];
   let rest = client;
   for (; rest > 127; rest = Math.floor(rest / 128)) head.push(128 + (rest % 128));
@@ -90,7 +92,7 @@ export function asClient(update: Uint8Array, client: number): Uint8Array {
  * Returns the offset of the client id, or undefined if the update's header is not as expected. The header is: the
  * number of clients (1), the number of items (one or two bytes), the client id (0) and the clock (0).
  */
-function clientAt(update: Uint8Array): number | undefined {
+function clientIdOffset(update: Uint8Array): number | undefined {
   const at = (update[1] ?? 0) < 128 ? 2 : 3;
   const hasCount = (update[at - 1] ?? 128) < 128;
   return update[0] === 1 && hasCount && update[at] === 0 && update[at + 1] === 0 ? at : undefined;

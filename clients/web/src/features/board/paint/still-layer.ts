@@ -62,12 +62,12 @@ export class StillLayer {
       this.#isStale = false;
       clear(this.#back, camera);
     }
-    if (this.#job !== undefined) this.#work(this.#job, scene);
-    this.#place(camera);
+    if (this.#job !== undefined) this.#continueJob(this.#job, scene);
+    this.#alignWithCamera(camera);
     return this.#job !== undefined || this.#isStale || this.#camera !== camera;
   }
 
-  #work(job: Job, scene: Scene): void {
+  #continueJob(job: Job, scene: Scene): void {
     const { zoom } = job.camera;
     const area = areaOf(job.camera);
     const untilMs = performance.now() + FRAME_MS_MAX;
@@ -125,7 +125,7 @@ export class StillLayer {
     return [snap(x, left), snap(y, top), snap(width, 0), snap(height, 0)];
   }
 
-  #place(camera: Camera): void {
+  #alignWithCamera(camera: Camera): void {
     const painted = this.#camera;
     if (painted === undefined) return;
     const [x, y] = toScreen(camera, toBoard(painted, [0, 0]));

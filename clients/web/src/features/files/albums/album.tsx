@@ -16,14 +16,14 @@ import type { AlbumData } from './stored-album.tsx';
 import { t } from './texts.ts';
 import { shownPreview, useThumbnail } from './thumbnails.ts';
 import { Tile, TileWith } from './tile.tsx';
-import { wantedMenu } from './wanted-menu.ts';
+import { requestedMenu } from './wanted-menu.ts';
 import './albums.css';
 
 /**
  * An album shows placeholders for the files that its sender has announced but not sent yet. They are removed if no file
  * is added for this long, because the sender may have cancelled the rest.
  */
-const GROWING_MS = 30_000;
+const PLACEHOLDER_TIMEOUT_MS = 30_000;
 /** Panoramas and screenshots of long pages are cropped to these aspect ratios. */
 const RATIO_MIN = 0.66;
 const RATIO_MAX = 2.2;
@@ -50,7 +50,7 @@ export function describeAlbum(
   mayStore: (bytes: number) => boolean,
 ): AlbumData | undefined {
   const [first] = files;
-  const { lacking, untilMs } = announced(files);
+  const { lacking, untilMs } = missingFilesOf(files);
   if (first === undefined || (lacking > 0 && Date.now() < untilMs)) return undefined;
   const hasLine = (file: FileEntry) => {
     const { state, isOriginalLost, lacksSpace } = file.transfer;
@@ -74,8 +74,8 @@ export function Album(props: {
 }) {
   const { files, leadId, tabIndex } = props;
   const { poolId } = useMessageContext();
-  const frame = useWantedMenu(files);
-  const coming = useComing(files);
+  const frame = useRequestedMenu(files);
+  const coming = usePlaceholderCount(files);
   const count = files.length + coming;
   const columns = columnsFor(count);
   const [first] = files;
@@ -141,22 +141,22 @@ function Single(props: {
 }
 
 /** Returns how many of the album's announced files have not been sent yet, and until when they get placeholders. */
-function announced(files: readonly FileEntry[]) {
+function missingFilesOf(files: readonly FileEntry[]) {
   // The newest file may still lack its `album` field, so the count starts from the last file that has one.
   const placed = files.findLastIndex((file) => file.album !== undefined);
   const { album, timeMs = 0 } = files[placed] ?? {};
   const lacking = album ? Math.max(0, album.count - album.index - (files.length - placed)) : 0;
-  return { lacking, untilMs: timeMs + GROWING_MS };
+  return { lacking, untilMs: timeMs + PLACEHOLDER_TIMEOUT_MS };
 }
 
 /** Returns the number of files that the sender is still preparing. */
-function useComing(files: readonly FileEntry[]): number {
-  const { lacking, untilMs } = announced(files);
+function usePlaceholderCount(files: readonly FileEntry[]): number {
+  const { lacking, untilMs } = missingFilesOf(files);
   const [nowMs, setNowMs] = useState(Date.now);
   const isGrowing = lacking > 0 && nowMs < untilMs;
   useEffect(() => {
     if (!isGrowing) return;
-    const timer = setTimeout(() => setNowMs(untilMs), GROWING_MS);
+    const timer = setTimeout(() => setNowMs(untilMs), PLACEHOLDER_TIMEOUT_MS);
     return () => clearTimeout(timer);
   }, [isGrowing, untilMs]);
   return isGrowing ? lacking : 0;
@@ -166,16 +166,16 @@ function useComing(files: readonly FileEntry[]): number {
  * Opens the message menu for one of these files when the full-screen viewer requests it. Returns a ref for the element
  * beside which the menu opens.
  */
-function useWantedMenu(files: readonly FileEntry[]) {
+function useRequestedMenu(files: readonly FileEntry[]) {
   const { run } = useMessageContext();
   const frame = useRef<HTMLElement>(null);
-  const wanted = useObservable(wantedMenu);
+  const wanted = useObservable(requestedMenu);
   const entry = files.find(({ id }) => id === wanted);
   useEffect(() => {
     if (entry === undefined) return;
     // The menu opens in a later task, after the viewer has closed and given the focus back.
     const timer = setTimeout(() => {
-      wantedMenu.set(undefined);
+      requestedMenu.set(undefined);
       run(openMenu, entry, frame.current ?? undefined);
     });
     return () => clearTimeout(timer);

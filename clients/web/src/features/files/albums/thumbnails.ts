@@ -13,7 +13,7 @@ import { encoded, stillOf } from '../../../shell/pictures/still.ts';
 import { type ImageFault, imageSize } from '../../../ui/shown-images.ts';
 import { useFileFromBackup } from '../../backup/files.ts';
 
-const KEPT_MAX = 200;
+const CACHE_SIZE_MAX = 200;
 /** Larger previews are refused. A preview is untrusted input, and ten kilobytes can declare millions of pixels. */
 const PREVIEW_SIDE_PIXELS_MAX = 512;
 const SHARP_SIDE_PIXELS = 1024;
@@ -56,7 +56,7 @@ export function useThumbnail(poolId: Id, entry: FileEntry, isLarge = false): Thu
   useEffect(() => {
     let isWanted = true;
     const show = (key: string, thumbnail: Thumbnail) => {
-      const known = keep(key, thumbnail);
+      const known = addToCache(key, thumbnail);
       if (isWanted) setShown((before) => ({ ...before, ...known }));
     };
     const load = async () => {
@@ -107,13 +107,13 @@ async function draw(content: Blob, isSharp: boolean): Promise<Thumbnail> {
 }
 
 /** Caches and returns a thumbnail. If another component has cached one under this key first, that one is returned. */
-function keep(key: string, thumbnail: Thumbnail): Thumbnail {
+function addToCache(key: string, thumbnail: Thumbnail): Thumbnail {
   const known = thumbnailCache.get(key) ?? thumbnail;
   if (known !== thumbnail) URL.revokeObjectURL(thumbnail.url ?? '');
   thumbnailCache.delete(key);
   thumbnailCache.set(key, known);
   for (const [oldest, { url = '' }] of thumbnailCache) {
-    if (thumbnailCache.size <= KEPT_MAX) break;
+    if (thumbnailCache.size <= CACHE_SIZE_MAX) break;
     thumbnailCache.delete(oldest);
     URL.revokeObjectURL(url);
   }

@@ -15,7 +15,7 @@ import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'react';
 import { createPortal } from 'react-dom';
 import { openEntry } from '../../../platform/place/use-place.ts';
 import { albumKey } from '../../../shell/message/albums.ts';
-import { withoutMarks } from '../../../shell/message/markdown.ts';
+import { withoutMarkup } from '../../../shell/message/markdown.ts';
 import { previewKind } from '../../../shell/pictures/preview-kind.ts';
 import { Button, IconButton } from '../../../ui/button.tsx';
 import { shownName } from '../../../ui/distinct-name.ts';
@@ -27,7 +27,7 @@ import { DownloadStatus } from './arrival.tsx';
 import { type Size, Slide } from './slide.tsx';
 import { type SlideData, useSwipe } from './swipe.ts';
 import { t } from './texts.ts';
-import { wantedMenu } from './wanted-menu.ts';
+import { requestedMenu } from './wanted-menu.ts';
 import './viewer.css';
 
 const SIZE_UNKNOWN = { width: 1600, height: 1200 };
@@ -77,7 +77,7 @@ export function Viewer(
   const caption = pool.entries.findLast(({ id }) => id === shown.album?.captionId);
   const isComplete = ({ transfer }: FileEntry) => transfer.state === 'complete';
   const showInConversation = () => {
-    if (props.isAlbum) wantedMenu.set(shown.id);
+    if (props.isAlbum) requestedMenu.set(shown.id);
     openEntry(pool.id, shown.id);
   };
   return createPortal(
@@ -141,7 +141,7 @@ export function Viewer(
       <footer className="full-viewer-foot" data-kind={previewKind(shown)}>
         {caption?.kind === 'text' && (
           <p className="full-viewer-caption" dir="auto">
-            {withoutMarks(caption.text)}
+            {withoutMarkup(caption.text)}
           </p>
         )}
         <DownloadStatus files={props.isAlbum ? files : [shown]} poolId={pool.id} />

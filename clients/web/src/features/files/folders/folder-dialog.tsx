@@ -17,7 +17,7 @@ import { useAction } from '../../../ui/use-action.ts';
 import { useLeaveGuard } from '../../../ui/use-leave-guard.ts';
 import { bytesInWords, listInWords } from '../../../ui/words.ts';
 import { MemberList } from './member-list.tsx';
-import { openReceived, type ReceivedMember } from './received-folder.ts';
+import { listReceivedFolder, type ReceivedMember } from './received-folder.ts';
 import { type Received, saveAll, saveFileOfFolder } from './save-folder.ts';
 import type { WrittenFolder } from './write-folder.ts';
 import './folder-dialog.css';
@@ -35,7 +35,7 @@ export function FolderDialog(props: {
   const { poolId, entry } = props;
   const [listed, setListed] = useState<ActionResult<readonly ReceivedMember[]>>();
   useEffect(() => {
-    if (listed === undefined) void openReceived(rockpool, poolId, entry.id).then(setListed);
+    if (listed === undefined) void listReceivedFolder(rockpool, poolId, entry.id).then(setListed);
   }, [rockpool, poolId, entry.id, listed]);
   const hasSource = entry.transfer.state === 'complete' || entry.transfer.peopleOnline;
   return (

@@ -14,7 +14,7 @@ import { BLOCK_BYTES } from '@rockpool/protocol';
 import english from '../../../../messages/en/folders.json' with { type: 'json' };
 import { texts } from '../../../platform/language/texts.ts';
 import { logged } from '../../../platform/log.ts';
-import { ownError } from '../../../ui/own-error.ts';
+import { pageError } from '../../../ui/own-error.ts';
 
 const t = texts('folders', english);
 
@@ -26,10 +26,10 @@ export interface ReceivedMember extends ArchivedMember {
   readonly isRenamed: boolean;
 }
 
-const BLOCKS_KEPT = 4;
+const CACHED_BLOCKS_MAX = 4;
 const UTF8 = new TextDecoder();
 
-export async function openReceived(
+export async function listReceivedFolder(
   rockpool: Pick<Rockpool, 'openFile'>,
   poolId: Id,
   entryId: Id,
@@ -53,7 +53,7 @@ export async function receivedMembers(
   archive: Pick<FileSource, 'size' | 'read'>,
 ): Promise<ActionResult<readonly ReceivedMember[]>> {
   const members = await openFolder(archive).catch(logged('A folder was not listed.'));
-  if (members === undefined) return { ok: false, error: ownError(t, 'notListed') };
+  if (members === undefined) return { ok: false, error: pageError(t, 'notListed') };
   if (!members.ok) return members;
   const paths = safePaths(members.value, 'portable');
   const value = members.value.map((member, at) => ({
@@ -73,7 +73,7 @@ function withBlockCache(read: FileSource['read']): FileSource['read'] {
     if (offset + length > start + BLOCK_BYTES) return read(offset, length);
     const block = kept.get(start) ?? read(start, BLOCK_BYTES);
     kept.set(start, block);
-    for (const oldest of [...kept.keys()].slice(0, -BLOCKS_KEPT)) kept.delete(oldest);
+    for (const oldest of [...kept.keys()].slice(0, -CACHED_BLOCKS_MAX)) kept.delete(oldest);
     block.catch(() => kept.delete(start));
     return (await block).slice(offset - start, offset - start + length);
   };

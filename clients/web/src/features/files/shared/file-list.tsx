@@ -15,12 +15,12 @@ import { showFolder } from '../file-card.tsx';
 import { saveToDisk } from '../save-to-disk.ts';
 import { t } from '../texts.ts';
 
-const FILES_SHOWN = 100;
+const FILES_PER_PAGE = 100;
 
 /** A file's name leads to its message, and complete files can be saved. */
 export function FileList(props: { readonly pool: PoolView; readonly files: readonly FileEntry[] }) {
   const { pool, files } = props;
-  const [shown, setShown] = useState(FILES_SHOWN);
+  const [shown, setShown] = useState(FILES_PER_PAGE);
   return (
     <div className="shared-content">
       {files.length === 0 && <p className="soft small">{t('files.none')}</p>}
@@ -30,7 +30,7 @@ export function FileList(props: { readonly pool: PoolView; readonly files: reado
         ))}
       </ul>
       {shown < files.length && (
-        <Button variant="quiet" onClick={() => setShown(shown + FILES_SHOWN)}>
+        <Button variant="quiet" onClick={() => setShown(shown + FILES_PER_PAGE)}>
           {t('files.older')}
         </Button>
       )}

@@ -5,7 +5,7 @@ import { MessageSquareText } from 'lucide-react';
 import { useEffect, useState } from 'react';
 import { openEntry } from '../../../platform/place/use-place.ts';
 import { useServices } from '../../../platform/services.ts';
-import { withoutMarks } from '../../../shell/message/markdown.ts';
+import { withoutMarkup } from '../../../shell/message/markdown.ts';
 import { splitAtLinks } from '../../../shell/message/text-links.ts';
 import { Button, IconButton } from '../../../ui/button.tsx';
 import { shownName } from '../../../ui/distinct-name.ts';
@@ -14,9 +14,9 @@ import { failedUnexpectedly } from '../../../ui/own-error.ts';
 import { dateInWords } from '../../../ui/words.ts';
 import { t } from '../albums/texts.ts';
 
-const MESSAGES_SHOWN = 100;
+const MESSAGES_PER_PAGE = 100;
 /** Every web address contains one of these strings, so a search for them finds the messages with links. */
-const BEGINNINGS = ['://', 'www.'];
+const LINK_MARKERS = ['://', 'www.'];
 
 interface Found {
   readonly texts: readonly TextEntry[];
@@ -28,7 +28,7 @@ interface Found {
 /** Lists the web addresses in all of a pool's texts that this device stores. */
 export function LinkList({ pool }: { readonly pool: PoolView }) {
   const { rockpool } = useServices();
-  const [limit, setLimit] = useState(MESSAGES_SHOWN);
+  const [limit, setLimit] = useState(MESSAGES_PER_PAGE);
   const [found, setFound] = useState<Found>({ texts: [], hasMore: false, isDone: false });
   useEffect(() => {
     let isWanted = true;
@@ -45,7 +45,7 @@ export function LinkList({ pool }: { readonly pool: PoolView }) {
     };
   }, [rockpool, pool.id, limit]);
   const links = found.texts.flatMap((entry) =>
-    splitAtLinks(withoutMarks(entry.text))
+    splitAtLinks(withoutMarkup(entry.text))
       .filter(({ href }) => href?.startsWith('http'))
       .map((link) => ({ ...link, entry })),
   );
@@ -73,7 +73,7 @@ export function LinkList({ pool }: { readonly pool: PoolView }) {
         {!found.isDone ? t('seekingLinks') : links.length === 0 && !found.error && t('noLinks')}
       </p>
       {found.hasMore && (
-        <Button variant="quiet" onClick={() => setLimit(limit + MESSAGES_SHOWN)}>
+        <Button variant="quiet" onClick={() => setLimit(limit + MESSAGES_PER_PAGE)}>
           {t('olderLinks')}
         </Button>
       )}
@@ -85,7 +85,7 @@ export function LinkList({ pool }: { readonly pool: PoolView }) {
 async function findLinks(rockpool: Rockpool, poolId: Id, limit: number): Promise<Found> {
   const texts = new Map<Id, TextEntry>();
   let [hasMore, isRead] = [false, true];
-  for (const words of BEGINNINGS) {
+  for (const words of LINK_MARKERS) {
     const query = { poolId, words, limit, kind: 'text' } as const;
     const result = await rockpool.search(query).catch(failedUnexpectedly);
     if (!result.ok) return { texts: [], hasMore, isDone: true, error: result.error };

@@ -19,7 +19,7 @@ const SLIDER_KEYS = /^(Arrow|Page|Home|End)/;
 type Props = { readonly entry: FileEntry; readonly poolId: Id };
 
 /** `share` is the fraction that has been played, from 0 to 1. */
-export function Bars({
+export function WaveformBars({
   waveform,
   share,
 }: {
@@ -57,7 +57,7 @@ export function AudioPlayer(props: Props & { readonly waveform?: readonly number
         onClick={() => (isPlaying ? track.pause() : track.play())}
       />
       <span className={waveform ? 'waveform' : 'audio-slider'}>
-        {waveform && <Bars waveform={waveform} share={seconds / (durationSeconds || 1)} />}
+        {waveform && <WaveformBars waveform={waveform} share={seconds / (durationSeconds || 1)} />}
         <input
           type="range"
           aria-label={waveform ? t('positionInVoice') : t('position', { name: entry.name })}

@@ -9,7 +9,7 @@ import type { Recording } from '../../../shell/composer/draft.ts';
 import { release } from '../../../shell/live/capture/ask.ts';
 import { recordedVoices } from '../../../shell/pictures/preview-kind.ts';
 import { timeInName } from '../../../ui/file-name.ts';
-import { ownError } from '../../../ui/own-error.ts';
+import { pageError } from '../../../ui/own-error.ts';
 
 const t = texts('voice', english);
 
@@ -28,13 +28,13 @@ const FORMATS = [
   ['audio/mp4', 'm4a'],
 ] as const;
 
-export const NOTHING_RECORDED = ownError(t, 'empty');
-const UNSUPPORTED = ownError(t, 'unsupported');
-const BUSY = ownError(t, 'busy');
+export const NOTHING_RECORDED = pageError(t, 'empty');
+const UNSUPPORTED = pageError(t, 'unsupported');
+const BUSY = pageError(t, 'busy');
 /** The keys are the names of the errors of `getUserMedia`. */
 const FAILURES = new Map([
-  ['NotAllowedError', ownError(t, 'denied')],
-  ['NotFoundError', ownError(t, 'noMicrophone')],
+  ['NotAllowedError', pageError(t, 'denied')],
+  ['NotFoundError', pageError(t, 'noMicrophone')],
   ['NotSupportedError', UNSUPPORTED],
 ]);
 

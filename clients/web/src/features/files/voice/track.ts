@@ -9,7 +9,7 @@ import { Observable } from '../../../ui/observable.ts';
 const PLAYED_BYTES_MAX = 100_000_000;
 /** If a message states no duration, a file up to this size is loaded as soon as its card appears, to measure it. */
 const PRELOADED_BYTES_MAX = 5_000_000;
-const AFTER_ANY_END_SECONDS = 1e9;
+const SEEK_PAST_END_SECONDS = 1e9;
 const SPEEDS = [1, 1.5, 2];
 
 export interface TrackState {
@@ -102,7 +102,7 @@ export class Track {
     audio.onerror = fail;
     audio.ondurationchange = () => {
       // Files from MediaRecorder may state no duration. Seeking beyond the end makes the browser find the duration.
-      if (audio.duration === Number.POSITIVE_INFINITY) audio.currentTime = AFTER_ANY_END_SECONDS;
+      if (audio.duration === Number.POSITIVE_INFINITY) audio.currentTime = SEEK_PAST_END_SECONDS;
       else if (audio.ontimeupdate === null) this.#onReady(audio);
       else if (Number.isFinite(audio.duration)) this.#change({ durationSeconds: audio.duration });
     };

@@ -8,7 +8,7 @@ import { WAVEFORM_BARS } from '../../../shell/pictures/waveform.ts';
 import { IconButton } from '../../../ui/button.tsx';
 import { useFileFromBackup } from '../../backup/files.ts';
 import { DownloadStatus } from '../albums/arrival.tsx';
-import { AudioPlayer, Bars } from './audio-player.tsx';
+import { AudioPlayer, WaveformBars } from './audio-player.tsx';
 import { durationInWords } from './duration.ts';
 import { isPlayable } from './track.ts';
 
@@ -31,7 +31,7 @@ export function VoiceMessage({ entry, poolId }: Props) {
         <div className="audio-player">
           <IconButton label={t('playVoice')} icon={<Play />} disabled />
           <span className="waveform">
-            <Bars waveform={waveform} share={0} />
+            <WaveformBars waveform={waveform} share={0} />
           </span>
           <span className="audio-player-time soft small">
             {durationMs !== undefined && durationInWords(durationMs)}

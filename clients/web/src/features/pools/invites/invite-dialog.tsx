@@ -8,7 +8,7 @@ import { isAtPhoneAddress, isOnLocalhost } from '../../../platform/address-kind.
 import { rich } from '../../../platform/language/rich.ts';
 import { texts } from '../../../platform/language/texts.ts';
 import { useServices, useView } from '../../../platform/services.ts';
-import { drawAll, useSlots } from '../../../shell/slots.ts';
+import { renderSlot, useSlots } from '../../../shell/slots.ts';
 import { Button } from '../../../ui/button.tsx';
 import { Caution } from '../../../ui/caution.tsx';
 import { copyText } from '../../../ui/copy-text.ts';
@@ -27,14 +27,14 @@ import './open-invites.css';
 
 const t = texts('invite', english);
 
-const GROUPS = [1, 5, 20, 100];
+const USE_COUNTS = [1, 5, 20, 100];
 /** The choices for how many days a link works. The first is the default. */
 const DAYS = [7, 14, 30] as const;
 
 /** Returns how many people a new link admits by default: the largest choice if the servers have a mailbox, else one. */
 function useDefaultUses({ mailbox }: PoolView): number {
   const { me } = useView();
-  return me?.mailbox !== undefined || mailbox?.isOn ? Math.max(...GROUPS) : 1;
+  return me?.mailbox !== undefined || mailbox?.isOn ? Math.max(...USE_COUNTS) : 1;
 }
 
 /** Shows the last link if it still works. Otherwise the dialog creates a new link when it opens. */
@@ -105,7 +105,7 @@ export function InviteDialog(props: {
           <SelectField
             label={t('howMany')}
             value={uses}
-            options={GROUPS.map((count) => ({ value: count, text: t('people', { count }) }))}
+            options={USE_COUNTS.map((count) => ({ value: count, text: t('people', { count }) }))}
             onChoose={setUses}
           />
           <SelectField
@@ -195,7 +195,7 @@ export function ShownLink(props: {
 }
 
 function OtherChoices(props: { readonly pool: PoolView }) {
-  return drawAll(useSlots().inviteChoices, props);
+  return renderSlot(useSlots().inviteChoices, props);
 }
 
 function LocalLinkCaution() {

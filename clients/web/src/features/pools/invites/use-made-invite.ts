@@ -2,7 +2,7 @@
 
 import type { InviteView, PoolRules, PoolView } from '@rockpool/client-core';
 import { useEffect, useState } from 'react';
-import { keepIfPossible, pageStorage } from '../../../platform/adapters/borrowed-computer.ts';
+import { pageStorage, storeIfPossible } from '../../../platform/adapters/borrowed-computer.ts';
 import { useView } from '../../../platform/services.ts';
 
 export interface MadeInvite extends InviteView {
@@ -24,7 +24,7 @@ export function useMadeInvite({ id, invites }: PoolView) {
   const works = invites.some((it) => it.id === made?.id);
   useEffect(() => {
     if (made === undefined) return;
-    if (works) keepIfPossible(key, JSON.stringify(made));
+    if (works) storeIfPossible(key, JSON.stringify(made));
     // The stored link is removed only if it is this one, because another tab may have stored a newer link.
     else if (storedAt(key)?.id === made.id) pageStorage().removeItem(key);
   }, [key, made, works]);

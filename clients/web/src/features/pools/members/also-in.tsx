@@ -21,7 +21,7 @@ export interface Outcomes {
 type Change = (pool: PoolView, member: MemberView) => Promise<ActionResult>;
 
 /** Another pool is offered only if `fits` accepts the member's entry there, such as one with the same role. */
-export function useAlsoIn(
+export function useRepeatInOtherPools(
   pool: PoolView,
   member: MemberView,
   fits: (there: MemberView) => boolean,

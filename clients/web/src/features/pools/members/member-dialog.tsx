@@ -17,7 +17,7 @@ import { useAction } from '../../../ui/use-action.ts';
 import { useSettled } from '../../../ui/use-settled.ts';
 import { alwaysOnInWords } from '../../always-on/keepers.ts';
 import { Choice as Checkbox } from '../create-pool.tsx';
-import { type Outcomes, OutcomesDialog, useAlsoIn } from './also-in.tsx';
+import { type Outcomes, OutcomesDialog, useRepeatInOtherPools } from './also-in.tsx';
 import { IgnorePerson } from './ignored-people.tsx';
 import { presenceInWords, t } from './texts.ts';
 import '../../../shell/details.css';
@@ -116,7 +116,11 @@ function Role({ pool, member, onOutcomes, onClose }: MemberProps) {
   const { userId, name, role } = member;
   const isOwner = role === 'owner';
   const hasTurned = useHasJustToggled(isOwner);
-  const also = useAlsoIn(pool, member, (it) => it.role === role && (!isOwner || it.isRemovable));
+  const also = useRepeatInOtherPools(
+    pool,
+    member,
+    (it) => it.role === role && (!isOwner || it.isRemovable),
+  );
   // An owner may have made or seen any of the open invites, so demoting an owner ends the invites, and the dialog warns
   // of that.
   const invitesEnd = pool.invites.length > 0 ? t('role.invitesEnd') : '';
@@ -166,7 +170,7 @@ function OwnerChoices(
  * Returns the invites that a removal offers to withdraw. A deleted account cannot use an invite, and removing an owner
  * ends the invites anyway.
  */
-function invitesFor({ invites }: PoolView, { role, isDeleted }: MemberView) {
+function invitesToWithdraw({ invites }: PoolView, { role, isDeleted }: MemberView) {
   return role === 'member' && !isDeleted ? invites : [];
 }
 
@@ -177,15 +181,15 @@ function Removal(props: MemberProps & { readonly onCancel: () => void }) {
   const [withdraws, setWithdraws] = useState(true);
   const { userId, role } = member;
   const [deletes, setDeletes] = useState(false);
-  const also = useAlsoIn(pool, member, (it) => it.isRemovable);
-  const invites = also.places.flatMap((it) => invitesFor(it.pool, it.member));
+  const also = useRepeatInOtherPools(pool, member, (it) => it.isRemovable);
+  const invites = also.places.flatMap((it) => invitesToWithdraw(it.pool, it.member));
   const removeFrom = async (from: PoolView, there: MemberView) => {
     const removed = await (deletes
       ? rockpool.removeWithMessages(from.id, userId)
       : rockpool.endMembership(from.id, userId));
     if (!removed.ok) return removed;
     const withdrawn: ActionResult[] = [];
-    for (const { id } of withdraws ? invitesFor(from, there) : [])
+    for (const { id } of withdraws ? invitesToWithdraw(from, there) : [])
       withdrawn.push(await rockpool.withdrawInvite(from.id, id));
     return withdrawn.find(({ ok }) => !ok) ?? removed;
   };

@@ -8,7 +8,7 @@ import { openDialog } from '../../../platform/place/use-place.ts';
 import { useView } from '../../../platform/services.ts';
 import type { PoolProps } from '../../../shell/feature.ts';
 import { isFullDevice, isSilenced } from '../../../shell/rights.ts';
-import { drawAll, useSlots } from '../../../shell/slots.ts';
+import { renderSlot, useSlots } from '../../../shell/slots.ts';
 import { PersonAvatar } from '../../../ui/avatar.tsx';
 import { Button, IconButton } from '../../../ui/button.tsx';
 import { DEVICE_KINDS, deviceInWords, errorToExplain } from '../../../ui/device-words.ts';
@@ -153,7 +153,7 @@ const Member = memo(function Member({
           ))}
         </ul>
       </div>
-      {!member.isMe && !member.isDeleted && drawAll(memberButtons, { poolId, member })}
+      {!member.isMe && !member.isDeleted && renderSlot(memberButtons, { poolId, member })}
       {member.isMe ? (
         <IconButton label={t('alias')} icon={<Pencil />} onClick={() => openDialog('alias')} />
       ) : (

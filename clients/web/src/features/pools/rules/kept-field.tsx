@@ -14,7 +14,7 @@ const t = texts('rules', english);
 
 const OFFERED_DAYS = [1, 7, 30, 90, 365, KEPT_DAYS_MAX];
 
-export function keptInWords(days: number): string {
+export function retentionInWords(days: number): string {
   if (days === 0) return t('forever');
   return days % 365 === 0 ? t('years', { count: days / 365 }) : t('days', { count: days });
 }
@@ -55,13 +55,13 @@ export function RetentionField(props: {
         value={shorter ?? days}
         options={offered.map((value) => ({
           value,
-          text: value === 0 && where === 'here' ? t('asPool') : keptInWords(value),
+          text: value === 0 && where === 'here' ? t('asPool') : retentionInWords(value),
         }))}
         onChoose={choose}
       />
       {shorter !== undefined && (
         <div role="alert" className="dialog-form" ref={reveal}>
-          <Caution>{t(`${where}.deletes`, { time: keptInWords(shorter) })}</Caution>
+          <Caution>{t(`${where}.deletes`, { time: retentionInWords(shorter) })}</Caution>
           {loss !== undefined && <Caution>{loss}</Caution>}
           <div className="dialog-actions">
             <Button onClick={endQuestion}>{t('cancel')}</Button>

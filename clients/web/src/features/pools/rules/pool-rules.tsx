@@ -16,7 +16,7 @@ import { lacksHistory } from '../../../ui/lacks-history.ts';
 import { SelectField } from '../../../ui/select-field.tsx';
 import { useAction } from '../../../ui/use-action.ts';
 import { listInWords } from '../../../ui/words.ts';
-import { keptInWords, RetentionField } from './kept-field.tsx';
+import { RetentionField, retentionInWords } from './kept-field.tsx';
 
 const t = texts('rules', english);
 
@@ -99,7 +99,7 @@ export function RuleList({ pool }: { readonly pool: PoolView }) {
     [t('writers'), t(`writers.${rules.writers}`)],
     [t('history'), t(`history.${rules.history}`)],
     [t('confirmations'), t('owners', { count: rules.confirmations })],
-    [t('pool.kept'), keptInWords(rules.keptDays)],
+    [t('pool.kept'), retentionInWords(rules.keptDays)],
   ];
   return (
     <>

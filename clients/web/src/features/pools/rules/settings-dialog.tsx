@@ -4,7 +4,7 @@ import type { PoolView } from '@rockpool/client-core';
 import english from '../../../../messages/en/rules.json' with { type: 'json' };
 import { texts } from '../../../platform/language/texts.ts';
 import { useServices, useView } from '../../../platform/services.ts';
-import { drawAll, useSlots } from '../../../shell/slots.ts';
+import { renderSlot, useSlots } from '../../../shell/slots.ts';
 import { Advanced } from '../../../ui/advanced.tsx';
 import { Dialog } from '../../../ui/dialog.tsx';
 import { Failure } from '../../../ui/failure.tsx';
@@ -40,8 +40,8 @@ export function SettingsDialog(props: { readonly pool: PoolView; readonly onClos
             daysMax={pool.rules?.keptDays}
             onChange={(days) => rockpool.setKeptDaysHere(pool.id, days)}
           />
-          <ShareSeen />
-          {drawAll(poolSettings, { pool })}
+          <ReadReceiptsSwitch />
+          {renderSlot(poolSettings, { pool })}
         </section>
       </Advanced>
     </Dialog>
@@ -67,7 +67,7 @@ function PoolPicture({ pool }: { readonly pool: PoolView }) {
   );
 }
 
-function ShareSeen() {
+function ReadReceiptsSwitch() {
   const { rockpool } = useServices();
   const { me } = useView();
   const { busy, error, run } = useAction();

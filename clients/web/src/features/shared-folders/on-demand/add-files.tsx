@@ -7,7 +7,7 @@ import { type ReactNode, useEffect, useRef, useState } from 'react';
 import { fileSource } from '../../../platform/adapters/file-source.ts';
 import { useServices } from '../../../platform/services.ts';
 import { askAboutLocation } from '../../../shell/location/open-questions.ts';
-import { fileToSend, unsureAmong } from '../../../shell/location/photo-location.ts';
+import { filesWithPossibleLocation, fileToSend } from '../../../shell/location/photo-location.ts';
 import { Button } from '../../../ui/button.tsx';
 import { Dialog } from '../../../ui/dialog.tsx';
 import { Failure } from '../../../ui/failure.tsx';
@@ -29,7 +29,7 @@ interface Target {
   readonly directory: string;
 }
 
-interface Reports {
+interface AddCallbacks {
   onDone(file: File, isThere: boolean): void;
   ask(taken: readonly File[]): Promise<Answer>;
 }
@@ -38,13 +38,13 @@ async function addAll(
   rockpool: Rockpool,
   { poolId, folder, directory }: Target,
   files: readonly File[],
-  { onDone, ask }: Reports,
+  { onDone, ask }: AddCallbacks,
 ): Promise<ActionResult> {
   const ends = await storeNames(rockpool, poolId, folder, files);
   const [unsure, taken, names]: [File[], File[], Set<string>] = [[], [], new Set()];
   const add = async (some: readonly File[], answer?: Answer): Promise<ActionResult> => {
     for (const file of some) {
-      if (!unsure.includes(file) && (await unsureAmong([file])).length > 0) {
+      if (!unsure.includes(file) && (await filesWithPossibleLocation([file])).length > 0) {
         unsure.push(file);
         continue;
       }
@@ -105,7 +105,7 @@ export function useAdding() {
   const add = (target: Target, files: readonly File[]) => {
     setProgress({ value: 0, max: files.length });
     setThere([]);
-    const reports: Reports = {
+    const reports: AddCallbacks = {
       onDone(file, isThere) {
         setProgress(({ value, max }) => ({ value: value + 1, max }));
         if (isThere) setThere((before) => [...before, file]);

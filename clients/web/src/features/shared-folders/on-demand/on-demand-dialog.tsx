@@ -14,7 +14,7 @@ import { Step } from '../../../ui/step.tsx';
 import { bytesInWords, listInWords } from '../../../ui/words.ts';
 import { folderDialog, linkInDialog } from '../file-link.ts';
 import { FileList, type Place, SearchField } from '../file-list.tsx';
-import { knownFolder } from '../on-demand-banner.tsx';
+import { folderSeenFlag } from '../on-demand-banner.tsx';
 import { FolderNotice, Lead, useRowCount } from '../parts.tsx';
 import { t as common } from '../texts.ts';
 import { useUnadded } from '../unadded-files.ts';
@@ -43,7 +43,7 @@ function FolderDialog({ pool, id = '', onClose }: Pick<DialogProps, 'pool' | 'id
   const [screen, setScreen] = useState<Screen>();
   const [deleted, setDeleted] = useState<string>();
   const adding = useAdding();
-  useEffect(() => knownFolder(id).set(true), [id]);
+  useEffect(() => folderSeenFlag(id).set(true), [id]);
   if (pool === undefined || folder === undefined)
     return (
       <Dialog title={common('title')} onClose={onClose}>
@@ -245,7 +245,7 @@ function Files(
           {facts(size || false, !folder.mayWrite && common('readOnly'))}
         </span>
       </div>
-      <More folder={folder} show={show} />
+      <FolderActions folder={folder} show={show} />
     </div>
   );
 }
@@ -259,7 +259,10 @@ function remarkOn(row: OnDemandRow, { isBackedUp }: OpenFolder['folder']): strin
   );
 }
 
-function More({ folder, show }: Pick<OpenFolder, 'folder'> & { show(screen: Screen): void }) {
+function FolderActions({
+  folder,
+  show,
+}: Pick<OpenFolder, 'folder'> & { show(screen: Screen): void }) {
   const ending = folder.hasNoComputer ? 'end' : 'takeOut';
   return (
     <div className="synced-more">

@@ -12,7 +12,7 @@ import { type FormEvent, type ReactNode, useEffect, useState } from 'react';
 import { publicOrigin } from '../../../platform/adapters/agent-window.ts';
 import { goTo } from '../../../platform/place/use-place.ts';
 import { useServices } from '../../../platform/services.ts';
-import { useSendApart } from '../../../shell/composer/use-outbox.ts';
+import { useSendFromForm } from '../../../shell/composer/use-outbox.ts';
 import { previewKind, shownType } from '../../../shell/pictures/preview-kind.ts';
 import { maySend } from '../../../shell/rights.ts';
 import { Button } from '../../../ui/button.tsx';
@@ -36,7 +36,10 @@ export interface OpenFolder {
   readonly folder: OnDemandFolderView;
 }
 
-type Changing = OpenFolder & { readonly path: string; readonly onChanged: (path: string) => void };
+type PathChangeProps = OpenFolder & {
+  readonly path: string;
+  readonly onChanged: (path: string) => void;
+};
 
 const NAME_BYTES_MAX = 230;
 
@@ -106,7 +109,7 @@ export function OpenedFile(
 }
 
 function PostLink({ pool, folder, row }: OpenFolder & { readonly row: OnDemandRow }) {
-  const send = useSendApart(pool, 'apart');
+  const send = useSendFromForm(pool, 'apart');
   const place = { poolId: pool.id, dialog: folderDialog(folder.id, row.link) };
   const text = postedText(nameOf(row.path), publicOrigin(), place);
   return (
@@ -119,7 +122,7 @@ function PostLink({ pool, folder, row }: OpenFolder & { readonly row: OnDemandRo
   );
 }
 
-async function wholeOf(file: FileSource): Promise<File> {
+async function readWholeFile(file: FileSource): Promise<File> {
   const pieces: Blob[] = [];
   for await (const slice of slicesOf(file)) pieces.push(new Blob([slice]));
   return new File(pieces, file.name, { type: shownType(file) ?? '' });
@@ -136,7 +139,7 @@ function useSaving(file: FileSource | undefined) {
       setBytes(offset + slice.length);
       return slice;
     };
-    return saveContent({ ...source, read }, () => wholeOf({ ...source, read }));
+    return saveContent({ ...source, read }, () => readWholeFile({ ...source, read }));
   };
   return {
     busy,
@@ -158,7 +161,7 @@ function Preview({ file }: { readonly file: FileSource }) {
 
 function Picture({ file }: { readonly file: FileSource }) {
   const [whole, setWhole] = useState<File | 'failed'>();
-  useEffect(() => void wholeOf(file).then(setWhole, () => setWhole('failed')), [file]);
+  useEffect(() => void readWholeFile(file).then(setWhole, () => setWhole('failed')), [file]);
   const { url, fault } = useShownImage(whole === 'failed' ? undefined : whole, file.size);
   if (whole === 'failed' || fault) return <p role="alert">{t('notShown')}</p>;
   return url ? <img src={url} alt={file.name} /> : <p role="status">{common('loading')}</p>;
@@ -196,7 +199,7 @@ export function NameForm(props: {
   );
 }
 
-export function Rename({ pool, folder, path, onChanged }: Changing) {
+export function Rename({ pool, folder, path, onChanged }: PathChangeProps) {
   const { rockpool } = useServices();
   const rename = async (name: string) => {
     const renamed = await rockpool.renameInFolder(pool.id, folder.id, path, name);
@@ -207,7 +210,7 @@ export function Rename({ pool, folder, path, onChanged }: Changing) {
 }
 
 /** `onChanged` gets the path of the new directory. */
-export function Subfolder({ pool, folder, path, onChanged }: Changing) {
+export function Subfolder({ pool, folder, path, onChanged }: PathChangeProps) {
   const { rockpool } = useServices();
   const make = async (name: string) => {
     const made = await rockpool.makeSubfolder(pool.id, folder.id, path, name);
@@ -217,7 +220,7 @@ export function Subfolder({ pool, folder, path, onChanged }: Changing) {
   return <NameForm button={t('create')} submit={make} />;
 }
 
-export function Delete(props: Changing & { readonly onCancel: () => void }) {
+export function Delete(props: PathChangeProps & { readonly onCancel: () => void }) {
   const { pool, folder, path, onChanged } = props;
   const { rockpool } = useServices();
   const { busy, error, run } = useAction();

@@ -14,8 +14,8 @@ import { Failure } from '../../../ui/failure.tsx';
 import { Step } from '../../../ui/step.tsx';
 import { Switch } from '../../../ui/switch.tsx';
 import { useAction } from '../../../ui/use-action.ts';
-import { keptOf } from '../../mailbox/kept-on-server.ts';
-import { knownFolder } from '../on-demand-banner.tsx';
+import { retentionOf } from '../../mailbox/kept-on-server.ts';
+import { folderSeenFlag } from '../on-demand-banner.tsx';
 import { Lead } from '../parts.tsx';
 import { t as common } from '../texts.ts';
 import { NameForm, type OpenFolder } from './on-demand-screens.tsx';
@@ -31,7 +31,7 @@ export function StartDialog(props: { readonly pool: PoolView; readonly onClose: 
   const start = async (name: string) => {
     const started = await rockpool.startFolder(pool.id, name, isReadOnly);
     if (!started.ok) return started;
-    knownFolder(started.value).set(true);
+    folderSeenFlag(started.value).set(true);
     openDialog(`shared-folders/${started.value}`);
     return started;
   };
@@ -39,7 +39,7 @@ export function StartDialog(props: { readonly pool: PoolView; readonly onClose: 
   const who = !hasBackups ? 'nobody' : pool.role === 'owner' ? 'you' : 'owners';
   return (
     <Dialog title={common('newFolder')} onClose={onClose}>
-      {keptOf(pool) === 'history' ? (
+      {retentionOf(pool) === 'history' ? (
         <Step>
           <p>{t('start.kept')}</p>
           <NameForm bytesMax={NAME_BYTES_MAX} button={t('create')} submit={start}>

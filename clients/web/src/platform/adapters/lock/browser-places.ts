@@ -7,16 +7,16 @@ import { type Database, LOCKED_DATABASE, openDatabase } from '../database.ts';
 import { erasableStorage } from '../erasable-storage.ts';
 import { browserKeyStore } from '../key-store.ts';
 import { openStoreAsOwner } from '../store.ts';
-import type { LockPlaces, RowsAndKeys } from './convert.ts';
+import type { LockStores, RowsAndKeys } from './convert.ts';
 import type { Blobs } from './encrypted-blobs.ts';
 
 const OWNER_BYTES = 16;
 
-export async function browserPlaces({
+export async function browserLockStores({
   database,
   store,
   blobs,
-}: BrowserStorage): Promise<LockPlaces> {
+}: BrowserStorage): Promise<LockStores> {
   const locked = await openDatabase(LOCKED_DATABASE);
   const owner = crypto.getRandomValues(new Uint8Array(OWNER_BYTES));
   return {

@@ -24,7 +24,7 @@ export interface RowsAndKeys {
   readonly keys: KeyHandles & { names(): Promise<readonly string[]> };
 }
 
-export interface LockPlaces {
+export interface LockStores {
   readonly open: RowsAndKeys;
   /** The storage of a locked browser: its encrypted rows, and the keys that cannot be encrypted. */
   readonly locked: RowsAndKeys;
@@ -41,7 +41,7 @@ export interface Lock {
 export type OnProgress = (share: number) => void;
 
 export async function turnLockOn(
-  places: LockPlaces,
+  places: LockStores,
   lock: Lock,
   report: OnProgress,
 ): Promise<void> {
@@ -65,7 +65,7 @@ export async function turnLockOn(
 
 /** Deletes or encrypts the data that is still unencrypted. Call this at every start of a locked browser. */
 export async function finishLocking(
-  places: LockPlaces,
+  places: LockStores,
   cipher: Cipher,
   report: OnProgress,
 ): Promise<void> {
@@ -80,7 +80,7 @@ export async function finishLocking(
 }
 
 export async function turnLockOff(
-  places: LockPlaces,
+  places: LockStores,
   lock: Lock,
   report: OnProgress,
 ): Promise<void> {
@@ -113,7 +113,7 @@ export async function turnLockOff(
 }
 
 /** Undoes a failed attempt to turn the lock off, for example after the disk has filled up. */
-async function stayLocked({ open, blobs }: LockPlaces, record: LockRecord): Promise<void> {
+async function stayLocked({ open, blobs }: LockStores, record: LockRecord): Promise<void> {
   const { sealed: encrypted, plain } = await storedNames(blobs);
   // Remove the incomplete decrypted copies. With the lock on, they would replace the encrypted files.
   for (const name of plain) if (encrypted.includes(name)) await blobs.remove(name);

@@ -8,7 +8,7 @@ import { BLOCK_BYTES, type Bytes } from '@rockpool/protocol';
 import { CIPHER_OVERHEAD_BYTES, type Cipher } from './cipher.ts';
 
 const SUFFIX = '.locked';
-const SLOT_BYTES = BLOCK_BYTES + CIPHER_OVERHEAD_BYTES;
+const ENCRYPTED_BLOCK_BYTES = BLOCK_BYTES + CIPHER_OVERHEAD_BYTES;
 const FILE_PIECE_BYTES = 16 * BLOCK_BYTES;
 
 export type Blobs = Omit<BlobPort, 'names'> & Required<Pick<BlobPort, 'names'>>;
@@ -84,14 +84,19 @@ class EncryptedBlocks {
   async size(name: string): Promise<number | undefined> {
     const stored = await this.#blobs.size(name + SUFFIX);
     if (stored === undefined) return undefined;
-    const rest = stored % SLOT_BYTES;
+    const rest = stored % ENCRYPTED_BLOCK_BYTES;
     return (
-      Math.floor(stored / SLOT_BYTES) * BLOCK_BYTES + Math.max(0, rest - CIPHER_OVERHEAD_BYTES)
+      Math.floor(stored / ENCRYPTED_BLOCK_BYTES) * BLOCK_BYTES +
+      Math.max(0, rest - CIPHER_OVERHEAD_BYTES)
     );
   }
 
   async read(name: string, block: number): Promise<Bytes> {
-    const encrypted = await this.#blobs.read(name + SUFFIX, block * SLOT_BYTES, SLOT_BYTES);
+    const encrypted = await this.#blobs.read(
+      name + SUFFIX,
+      block * ENCRYPTED_BLOCK_BYTES,
+      ENCRYPTED_BLOCK_BYTES,
+    );
     const isGap = this.#gaps === 'zeros' && encrypted.every((byte) => byte === 0);
     return isGap ? new Uint8Array(BLOCK_BYTES) : this.#cipher.open(`${name}/${block}`, encrypted);
   }
@@ -118,7 +123,7 @@ class EncryptedBlocks {
 
   async #put(name: string, block: number, plain: Bytes): Promise<void> {
     const encrypted = await this.#cipher.encrypt(`${name}/${block}`, plain);
-    await this.#blobs.write(name + SUFFIX, block * SLOT_BYTES, encrypted);
+    await this.#blobs.write(name + SUFFIX, block * ENCRYPTED_BLOCK_BYTES, encrypted);
   }
 
   /** Returns the block's current content, padded with zeros to `length`. */
@@ -126,7 +131,7 @@ class EncryptedBlocks {
     const padded = new Uint8Array(length);
     if (size <= block * BLOCK_BYTES) return padded;
     // A block before the end of the file may not have been written yet. Its version byte is then zero.
-    const head = await this.#blobs.read(name + SUFFIX, block * SLOT_BYTES, 1);
+    const head = await this.#blobs.read(name + SUFFIX, block * ENCRYPTED_BLOCK_BYTES, 1);
     if (head[0] !== 0) padded.set(await this.read(name, block));
     return padded;
   }

@@ -2,7 +2,7 @@
 
 import type { ActionError } from '@rockpool/client-core';
 import { getUserMedia } from '../../../platform/adapters/audio-session.ts';
-import { ownError } from '../../../ui/own-error.ts';
+import { pageError } from '../../../ui/own-error.ts';
 import type { Sensor } from './devices.ts';
 import { t } from './texts.ts';
 
@@ -12,18 +12,18 @@ export interface Answer {
   readonly error?: ActionError;
 }
 
-const UNSUPPORTED = ownError(t, 'unsupported');
-export const NO_SCREEN = ownError(t, 'noScreen');
+const UNSUPPORTED = pageError(t, 'unsupported');
+export const NO_SCREEN = pageError(t, 'noScreen');
 const FAILURES = {
   microphone: {
-    denied: ownError(t, 'microphoneDenied'),
-    missing: ownError(t, 'microphoneMissing'),
-    busy: ownError(t, 'microphoneBusy'),
+    denied: pageError(t, 'microphoneDenied'),
+    missing: pageError(t, 'microphoneMissing'),
+    busy: pageError(t, 'microphoneBusy'),
   },
   camera: {
-    denied: ownError(t, 'cameraDenied'),
-    missing: ownError(t, 'cameraMissing'),
-    busy: ownError(t, 'cameraBusy'),
+    denied: pageError(t, 'cameraDenied'),
+    missing: pageError(t, 'cameraMissing'),
+    busy: pageError(t, 'cameraBusy'),
   },
 };
 const CAMERA = { width: 960, height: 540, frameRate: 24 };

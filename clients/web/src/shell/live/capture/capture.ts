@@ -2,18 +2,18 @@
 // removed, and records why a source is off. Calls and broadcasts share the stored choice of devices.
 
 import type { ActionError } from '@rockpool/client-core';
-import { keepIfPossible, pageStorage } from '../../../platform/adapters/borrowed-computer.ts';
+import { pageStorage, storeIfPossible } from '../../../platform/adapters/borrowed-computer.ts';
 import { logged } from '../../../platform/log.ts';
 import { Observable } from '../../../ui/observable.ts';
-import { ownError } from '../../../ui/own-error.ts';
+import { pageError } from '../../../ui/own-error.ts';
 import { askForScreen, askForSensor, release } from './ask.ts';
 import {
+  constraintsFor,
+  constraintsToFlip,
   type Device,
   type DeviceKind,
   hasBetterMicrophone,
   type Sensor,
-  wishesFor,
-  wishesToFlip,
 } from './devices.ts';
 import { t } from './texts.ts';
 
@@ -37,7 +37,7 @@ export interface CaptureState {
   readonly chosen: Readonly<Record<DeviceKind, string>>;
 }
 
-const LOST = { microphone: ownError(t, 'microphoneLost'), camera: ownError(t, 'cameraLost') };
+const LOST = { microphone: pageError(t, 'microphoneLost'), camera: pageError(t, 'cameraLost') };
 /** A microphone that is already permitted opens within this time, so a longer wait suggests a permission prompt. */
 const PROMPT_AFTER_MS = 3_000;
 /** The storage keys say "call" because earlier releases stored the choice for calls under these keys. */
@@ -57,7 +57,10 @@ export class Capture {
   readonly #requests = new Map<Source, object>();
 
   async turnOn(source: Source): Promise<void> {
-    await this.#open(source, source === 'screen' ? [] : wishesFor(this.state.get().chosen[source]));
+    await this.#open(
+      source,
+      source === 'screen' ? [] : constraintsFor(this.state.get().chosen[source]),
+    );
   }
 
   turnOff(source: Source): void {
@@ -82,13 +85,16 @@ export class Capture {
   async flipCamera(): Promise<void> {
     const { tracks, devices } = this.state.get();
     if (tracks.camera === undefined) return;
-    const track = await this.#open('camera', wishesToFlip(devices, tracks.camera.getSettings()));
+    const track = await this.#open(
+      'camera',
+      constraintsToFlip(devices, tracks.camera.getSettings()),
+    );
     const camera = track?.getSettings().deviceId;
     if (camera) this.state.change({ chosen: { ...this.state.get().chosen, camera } });
   }
 
   choose(kind: DeviceKind, id: string): void {
-    keepIfPossible(keyOf(kind), id);
+    storeIfPossible(keyOf(kind), id);
     this.state.change({ chosen: { ...this.state.get().chosen, [kind]: id } });
     if (kind === 'speaker') return;
     // Choosing a device also retries a source that has failed, but never turns on a camera that the person has left
@@ -155,7 +161,7 @@ export class Capture {
   }
 
   async #replaceMicrophone(): Promise<void> {
-    const wishes = wishesFor(this.state.get().chosen.microphone);
+    const wishes = constraintsFor(this.state.get().chosen.microphone);
     const track = await this.#open('microphone', wishes, LOST.microphone);
     if (track !== undefined) this.state.change({ takenOverBy: track.label });
   }

@@ -20,17 +20,17 @@ export function connectedChoice(kind: DeviceKind, all: readonly Device[], chosen
 }
 
 /** The system's default device is the fallback, because a device that was chosen earlier may be gone. */
-export function wishesFor(chosen: string): readonly MediaTrackConstraints[] {
+export function constraintsFor(chosen: string): readonly MediaTrackConstraints[] {
   return chosen === '' ? [{}] : [{ deviceId: { exact: chosen } }, {}];
 }
 
 /** A phone has several rear cameras, so it switches by `facingMode`. A computer switches to its next camera. */
-export function wishesToFlip(
+export function constraintsToFlip(
   all: readonly Device[],
   { facingMode, deviceId }: MediaTrackSettings,
 ): readonly MediaTrackConstraints[] {
   const ids = devicesOf('camera', all).map((device) => device.deviceId);
-  const next = wishesFor(ids[(ids.indexOf(deviceId ?? '') + 1) % ids.length] ?? '');
+  const next = constraintsFor(ids[(ids.indexOf(deviceId ?? '') + 1) % ids.length] ?? '');
   if (facingMode !== 'user' && facingMode !== 'environment') return next;
   return [{ facingMode: { exact: facingMode === 'user' ? 'environment' : 'user' } }, ...next];
 }

@@ -12,12 +12,12 @@ import { eraseInXmp } from './xmp.ts';
 const PHOTO_BRANDS = ['mif1', 'mif2', 'msf1', 'heic', 'heix', 'avif', 'avis', 'crx '];
 const CONTAINERS = ['moov', 'trak', 'mdia', 'minf', 'stbl', 'udta'];
 /** These boxes contain a GPS position. Android and QuickTime write `©xyz`, and 3GPP writes `loci`. */
-const PLACES = ['\xa9xyz', 'loci'];
+const LOCATION_BOXES = ['\xa9xyz', 'loci'];
 /** These track types record GPS positions over time. `gpmd` is GoPro's, and `camm` is Google's camera motion track. */
 const POSITION_TRACKS = ['gpmd', 'camm'];
 /** These boxes contain embedded files: a motion photo's video (Google's `mpvd`, Samsung's `sefd`), and C2PA data. */
 const WITH_EMBEDDED = ['mpvd', 'sefd', 'jumb'];
-const PLACE_KEY = /(?:^|\.)(?:location|gps)(?:$|[._-])/i;
+const LOCATION_KEY = /(?:^|\.)(?:location|gps)(?:$|[._-])/i;
 
 const UUID_BYTES = 16;
 const UUIDS = new Map<string, (content: Region, file: Region) => Promise<unknown>>([
@@ -58,7 +58,7 @@ async function eraseInContainer(container: Region, file: Region): Promise<void> 
 async function eraseInBox(box: Box, file: Region): Promise<unknown> {
   const { type, content } = box;
   if (CONTAINERS.includes(type)) return eraseInContainer(content, file);
-  if (PLACES.includes(type)) return free(box);
+  if (LOCATION_BOXES.includes(type)) return free(box);
   if (WITH_EMBEDDED.includes(type)) return content.eraseEmbedded();
   switch (type) {
     case 'meta':
@@ -94,12 +94,13 @@ async function eraseInMeta(meta: Region, file: Region): Promise<void> {
   const places = new Set<number>();
   for (const { content } of boxes.filter(({ type }) => type === 'keys')) {
     for (const [index, key] of (await boxesIn(content.part(VERSION_BYTES + 4))).entries()) {
-      if (PLACE_KEY.test(await key.content.text(0, key.content.size))) places.add(index + 1);
+      if (LOCATION_KEY.test(await key.content.text(0, key.content.size))) places.add(index + 1);
     }
   }
   for (const { content } of boxes.filter(({ type }) => type === 'ilst')) {
     for (const value of await boxesIn(content)) {
-      if (PLACES.includes(value.type) || places.has(numberOf(bytesOf(value.type)))) free(value);
+      if (LOCATION_BOXES.includes(value.type) || places.has(numberOf(bytesOf(value.type))))
+        free(value);
     }
   }
   await eraseInItems(boxes, file);

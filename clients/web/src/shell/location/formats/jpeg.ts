@@ -21,8 +21,8 @@ const EXIF = 'Exif\0';
 const EXTENDED_XMP = 'http://ns.adobe.com/xmp/extension/\0';
 const RESOURCES = 'Photoshop 3.0\0';
 /** Extended XMP is split over segments. Each begins with the whole text's GUID, its length and the piece's offset. */
-const NAME_BYTES = 32;
-const PIECE_HEADER_BYTES = NAME_BYTES + 8;
+const GUID_BYTES = 32;
+const PIECE_HEADER_BYTES = GUID_BYTES + 8;
 /** At this position, the header of Fujifilm's raw format stores the offset and length of the embedded JPEG. */
 const RAF_POINTER = 84;
 
@@ -43,13 +43,13 @@ export async function eraseInJpeg(jpeg: Region): Promise<number> {
   const extended = new Map<string, { offset: number; piece: Region }[]>();
   for (const segment of segments) {
     await segment.attempt(async () => {
-      const head = await segment.text(0, EXTENDED_XMP.length + NAME_BYTES);
+      const head = await segment.text(0, EXTENDED_XMP.length + GUID_BYTES);
       if (head.startsWith(EXIF)) await eraseInExif(segment);
       else if (head.startsWith(XMP_PREFIX)) await eraseInXmp(segment.part(XMP_PREFIX.length));
       else if (head.startsWith(RESOURCES)) resources.push(segment.part(RESOURCES.length));
       else if (head.startsWith(EXTENDED_XMP)) {
         const piece = segment.part(EXTENDED_XMP.length + PIECE_HEADER_BYTES);
-        const offset = await segment.number(EXTENDED_XMP.length + NAME_BYTES + 4, 4);
+        const offset = await segment.number(EXTENDED_XMP.length + GUID_BYTES + 4, 4);
         const pieces = extended.get(head) ?? [];
         pieces.push({ offset, piece });
         extended.set(head, pieces);

@@ -7,7 +7,7 @@ import { bytesOf, Doubt, type Region, textOf } from '../region.ts';
 export const XMP_PREFIX = 'http://ns.adobe.com/xap/1.0/\0';
 
 /** These property names indicate a location in any namespace. DJI drones write the misspelling "Longtitude". */
-const PLACE =
+const LOCATION_PROPERTY =
   /^(?:(?:gps(?:dest)?|decimal|verbatim)?(?:latitude|longt?itude)|(?:gps|absolute)altitude|gps(?:areainformation|coordinates|position)|location(?:created|shown)|shotlocation)$/i;
 /** These property names indicate a location only in the given namespace. */
 const PLACE_BY_NAMESPACE = new Map([
@@ -19,7 +19,7 @@ const PLACE_BY_NAMESPACE = new Map([
  * Other GPS properties, such as direction and speed, are erased together with a location, but do not count as a
  * location by themselves.
  */
-const WITH_PLACE = /^gps/i;
+const OTHER_GPS_PROPERTY = /^gps/i;
 
 const TAG_NAME = /<(\/?)([^\s<>/="']+)/y;
 const ATTRIBUTE = /\s*([^\s<>/="']+)\s*=\s*(?:"([^"]*)"|'([^']*)')/y;
@@ -55,10 +55,11 @@ export async function eraseInXmp(xmp: Region): Promise<void> {
   for (const property of propertiesOf(text, namespaces)) {
     const [prefix = '', name = prefix] = property.name.split(':');
     const isPlace =
-      PLACE.test(name) || PLACE_BY_NAMESPACE.get(namespaces.get(prefix) ?? '')?.includes(name);
+      LOCATION_PROPERTY.test(name) ||
+      PLACE_BY_NAMESPACE.get(namespaces.get(prefix) ?? '')?.includes(name);
     if (prefix === 'xmlns') continue;
     if (isPlace && !property.isEmpty) hasPlace = true;
-    const isFound = isPlace || WITH_PLACE.test(name);
+    const isFound = isPlace || OTHER_GPS_PROPERTY.test(name);
     if (!isFound && !BASE64_JPEG.test(property.value)) continue;
     xmp.check.list();
     (isFound ? found : pictures).push(property);
