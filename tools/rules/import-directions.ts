@@ -356,7 +356,7 @@ const FOLDER_RULES: readonly FolderRule[] = [
 ];
 
 const OUR_ENTRY =
-  /^@rockpool\/[a-z0-9-]+(\/(testing|suites|fuzz|app|candidate|cli|transfer|load-command|whole-file|push|conversation|decode-text|extra|file-link|circuit|limits|remote|events|folders|folder-paths|moving-in|news|ring-count|window|live|mailbox|free-buffer|for-commands|for-file-commands|emoji|app-origin|shape|installers))?$/;
+  /^@rockpool\/[a-z0-9-]+(\/(testing|suites|fuzz|app|candidate|cli|transfer|load-command|whole-file|push|conversation|decode-text|extra|file-link|circuit|limits|remote|events|folders|folder-paths|moving-in|updates|ring-count|window|live|mailbox|free-buffer|for-commands|for-file-commands|emoji|app-origin|schema|installers))?$/;
 
 export const importDirections: Rule = {
   name: 'imports follow the import rules',

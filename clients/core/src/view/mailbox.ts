@@ -39,7 +39,7 @@ export interface PoolMailbox {
   /** True if this device may lack some of the user's own messages, going by what the mailbox reports. */
   readonly mayLackOwn?: true;
   readonly error?: MailboxError;
-  /** The ranges of records that are in the mailbox, for each of this person's logs. `isLeft` reads them. */
+  /** The ranges of records that are in the mailbox, for each of this person's logs. */
   readonly uploaded: Readonly<Record<string, readonly (readonly [from: number, to: number])[]>>;
   /** The upload state of each of this person's files that is meant for the mailbox or the backup, by entry id. */
   readonly files: Readonly<Record<Id, MailboxFile>>;
