@@ -1,7 +1,6 @@
 // Creates, starts and stops the components of the engine, and passes events between them and to the features: frames
 // from nodes go to the chains and the mesh, and every change goes to the view.
 
-import { SerialQueue } from '@rockpool/async/serial-queue';
 import { type Ref, toHex } from '@rockpool/protocol';
 import { type Log, logOf, RecentFailures } from '../base/log.ts';
 import type { Capabilities, Platform } from '../base/ports.ts';
