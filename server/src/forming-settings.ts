@@ -16,7 +16,10 @@ export const CLUSTER_SECRET_FORM = `at least ${SECRET_LENGTH_MIN} characters, as
 export interface FormingConfig {
   /** The secret is undefined if nodes can join only with a token. */
   readonly secret: string | undefined;
-  /** Lists HOST:PORT of each node, or one name for all nodes. If the list is empty, a node without data does not start. */
+  /**
+   * The list has HOST:PORT of each node, or one DNS name that resolves to all nodes. If it is empty, a node without
+   * data does not start, because it cannot find a cluster.
+   */
   readonly nodes: readonly string[];
   readonly size: number;
 }

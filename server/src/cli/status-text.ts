@@ -176,7 +176,8 @@ function groupLines(
   ];
   const followers = first.followers.map((follower) => {
     const words = followerText(follower, first, cluster);
-    // The index is shown only with --groups, because it differs between the groups of a shared paragraph.
+    // The match index is shown only with --groups, because otherwise this line stands for several Raft groups, whose
+    // indexes differ.
     return everyGroup ? `${words} (confirmed up to index ${follower.matchIndex})` : words;
   });
   if (followers.length > 0) lines.push(`    ${followers.join('; ')}`);

@@ -30,8 +30,8 @@ interface Offer {
 
 interface OfferAuthors extends AuthorSources {
   /**
-   * Is set if the evidence is too long for one command. `range` of the author's chain must then be submitted first, in
-   * separate commands. `envelope` is the pool entry that needs it.
+   * This field is set if the evidence for the pool entry `envelope` is too long for one command. The caller must then
+   * first submit the entries in `range` of the author's account chain, in separate commands.
    */
   readonly ahead?: { readonly envelope: Bytes; readonly range: ChainEntryRange };
 }

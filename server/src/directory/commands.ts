@@ -68,7 +68,10 @@ export const commandSchema = union('kind', {
   /** Appends an entry to a pool's chain. The command is sent to the pool's slot. */
   appendPoolLink: map(
     { v, kind: oneOf('appendPoolLink'), ref: refSchema, envelope, evidence },
-    /** The deadline, in log time, for a new account's first join. Later the account may already have been deleted. */
+    /**
+     * A new account's first join is refused if its Raft entry's timestamp is `joinBy` or later, because the account may
+     * have been deleted by then.
+     */
     { joinBy: uint() },
   ),
   /**

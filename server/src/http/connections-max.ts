@@ -48,7 +48,10 @@ export function connectionsMax(limits = readLimits()): number | undefined {
   return Math.max(1, files - Math.min(FILES_RESERVED, Math.ceil(files * RESERVED_SHARE_MAX)));
 }
 
-/** /proc/self/limits exists on Linux only. Node has already raised the soft limit to the hard limit. */
+/**
+ * Returns the process's resource limits on Linux, and an empty string elsewhere. The soft limit on open files needs no
+ * raising, because Node.js raises it to the hard limit at startup.
+ */
 function readLimits(): string {
   try {
     return readFileSync('/proc/self/limits', 'utf8');

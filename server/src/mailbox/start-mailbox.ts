@@ -51,7 +51,7 @@ export interface RunningMailbox {
   stop(): Promise<void>;
 }
 
-/** Rejects with the error of the database, a port or a directory. */
+/** The promise rejects if the mailbox cannot open its database, listen on a port or use a directory. */
 export async function startMailbox(options: MailboxOptions): Promise<RunningMailbox> {
   const { dataDir, nodes, peer, nowMs = Date.now } = options;
   const { diskBytes, namespaceBytes, accountBytes } = options;

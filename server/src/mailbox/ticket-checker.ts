@@ -101,8 +101,8 @@ export class TicketChecker {
   }
 
   /**
-   * A node's key is cached until the node may be asked again. A failure is not cached, because the node may have
-   * started since.
+   * A node's key is cached for ASK_EVERY_MS. After a failure, the next call waits out that interval and asks again,
+   * because the node may have started since.
    */
   #keyOf(node: string): Promise<Bytes> {
     const known = this.#answers.get(node);

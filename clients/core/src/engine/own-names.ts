@@ -137,7 +137,8 @@ export class OwnNames {
 
   /**
    * Returns the pools to which names are written, starting with those most likely to have the person's current name.
-   * Pools that always-on devices do not keep come last, because such a device gets no updates there.
+   * Pools in which the person's always-on devices take no part come last, because an always-on device may have only
+   * an outdated name from those pools.
    */
   writtenPools(): readonly PoolInstance[] {
     const rank = ({ isOwn, values }: PoolInstance): number => (isOwn ? 1 : values.isKept ? 0 : 2);

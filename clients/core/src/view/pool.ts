@@ -109,9 +109,9 @@ export interface UnconfirmedMessage {
 }
 
 /**
- * Asks the user whether to keep messages from a removed member or a lost device that the remover did not have, but that
- * somebody else reports. The signatures are valid, but whoever has the removed keys could have written the messages
- * afterwards, in collusion with the person who reports them. See `decideUnconfirmed`.
+ * Asks the user whether to keep messages from a removed member or a lost device. The person who made the removal did
+ * not have these messages, but somebody else reports them. The signatures are valid, but whoever has the removed keys
+ * could have written the messages afterwards, in collusion with the person who reports them. See `decideUnconfirmed`.
  */
 export interface UnconfirmedQuestion {
   readonly id: string;

@@ -23,7 +23,7 @@ export interface AppServices {
   readonly runsEngine: boolean;
   /** Returns the pools that the person is looking at in any tab. The pools are known only where `runsEngine` is true. */
   seenPools(): readonly Id[];
-  /** The lock is set if the stored data is encrypted while the page is closed. */
+  /** The passkey lock, which encrypts the stored data. This field is undefined if the person has not turned it on. */
   readonly lock?: OpenedLock | undefined;
   /**
    * Deletes everything that this page stores in the browser, and opens a page that is served with `Clear-Site-Data`.

@@ -54,7 +54,7 @@ export class CheckedObjects implements Objects {
     return this.#deps.damage.has(name);
   }
 
-  /** Clears the object's "missing" mark. The store lists the object again, for example after a manual restore. */
+  /** Clears the object's "missing" mark, because it has reappeared in the store, as after a manual restore. */
   trackPresence(name: string): void {
     if (this.#deps.damage.get(name)?.isMissing) this.#deps.damage.delete(name);
   }

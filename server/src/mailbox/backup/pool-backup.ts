@@ -221,7 +221,7 @@ export class PoolBackup {
         to,
         writtenMs,
         bytes: data.length,
-        order: this.#nextOrder(),
+        order: this.#nextSequenceNumber(),
         crc: crc32(data),
       },
       data,
@@ -280,7 +280,7 @@ export class PoolBackup {
     );
     for (let at = 0; at < kept.length; at += DELETED_AT_ONCE_MAX) {
       const some = kept.slice(at, at + DELETED_AT_ONCE_MAX);
-      const [deletion, orders] = [this.#nextOrder(), some.map(({ order }) => order)];
+      const [deletion, orders] = [this.#nextSequenceNumber(), some.map(({ order }) => order)];
       this.#deletions.set(deletion, await this.#putMetadataObject('deleted', deletion, orders));
       this.#setDeletion(some, deletion);
     }
@@ -306,7 +306,7 @@ export class PoolBackup {
     // If an owner can still set the switch, the pool has not ended.
     const revived: State = changed.switch && this.#state.ended ? { ended: 0 } : {};
     const state = structuredClone({ ...this.#state, ...revived, ...changed });
-    const order = this.#nextOrder();
+    const order = this.#nextSequenceNumber();
     this.#states.set(order, await this.#putMetadataObject('state', order, state));
     [this.#state, this.#stateOrder, this.#isEndConfirmed] = [state, order, false];
     this.#relistAll();
@@ -458,7 +458,7 @@ export class PoolBackup {
     return read?.ok ? read.value : undefined;
   }
 
-  #nextOrder(): number {
+  #nextSequenceNumber(): number {
     this.#order = Math.max(this.#order + 1, Math.floor(this.#deps.nowMs()) * 1000);
     return this.#order;
   }

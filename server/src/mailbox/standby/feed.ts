@@ -55,7 +55,7 @@ export interface FeedDeps {
   readonly replica: Replica;
   readonly clock: Clock;
   readonly expectsStandbys: boolean;
-  /** Returns the number of items and objects. */
+  /** Returns how many mail items and replicated backup objects this mailbox has, for its answers to standbys. */
   count(): number;
   /** Is called when the result of `report` has changed, so that the nodes hear of it soon. */
   hasUpdates(): void;

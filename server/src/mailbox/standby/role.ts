@@ -61,7 +61,7 @@ export interface RoleDeps<L extends Transport> {
 export class Role<L extends Transport> {
   readonly #deps: RoleDeps<L>;
   readonly #pause: Waiters;
-  readonly #requests: Waiters;
+  readonly #requestsAwaitingActive: Waiters;
   #file: RoleFile;
   #savedChoice: Choice | undefined;
   /** The role is undefined until the nodes have answered, and while it changes. A role ends when its store is reopened. */
@@ -83,7 +83,10 @@ export class Role<L extends Transport> {
 
   constructor(deps: RoleDeps<L>, file: RoleFile) {
     this.#deps = deps;
-    [this.#pause, this.#requests] = [new Waiters(deps.clock), new Waiters(deps.clock)];
+    [this.#pause, this.#requestsAwaitingActive] = [
+      new Waiters(deps.clock),
+      new Waiters(deps.clock),
+    ];
     [this.#file, this.#savedChoice] = [file, file.choice];
     this.#copiedMs = file.copiedMs ?? 0;
     this.#workedMs = deps.clock.nowMs();
@@ -122,7 +125,7 @@ export class Role<L extends Transport> {
       const { target } = this;
       if (target !== undefined) return target;
       if (clock.nowMs() > endMs || this.#isStopped) throw new Refusal('noActive');
-      await this.#requests.wait(FAST_HEARTBEAT_MS / 2);
+      await this.#requestsAwaitingActive.wait(FAST_HEARTBEAT_MS / 2);
     }
   }
 
@@ -166,7 +169,7 @@ export class Role<L extends Transport> {
     const [wasReached, wasRefused] = [this.#isReached, this.#isActivePortClosed];
     this.#isReached = asked.status === 'fulfilled';
     this.#isActivePortClosed = asked.status === 'rejected' && asked.reason instanceof PortClosed;
-    if (this.#isReached && !wasReached) this.#requests.wake();
+    if (this.#isReached && !wasReached) this.#requestsAwaitingActive.wake();
     if (this.#isActivePortClosed && !wasRefused) this.#beatSoon();
   }
 
@@ -327,7 +330,7 @@ export class Role<L extends Transport> {
     }
     this.#idOfCurrentRole = this.#file.id;
     await (choice.id === this.#file.id ? this.#becomeActive(choice) : this.#standBy(choice));
-    this.#requests.wake();
+    this.#requestsAwaitingActive.wake();
   }
 
   async #becomeActive({ id, term }: Choice): Promise<void> {

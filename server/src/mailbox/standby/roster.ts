@@ -16,7 +16,8 @@ const SILENCE_MAX_MS = 6_000;
 const RESTART_MAX_MS = 60_000;
 /**
  * After a power cut no node knows which standbys were in sync, so the leader waits this long for all mailboxes to
- * start. The wait is short: nearly always all were in sync, and a late one sends its extra mail to the active one.
+ * start. A short wait is enough, because usually every standby was in sync, and a mailbox that starts later sends the
+ * active mailbox any mail that it lacks.
  */
 const POWER_CUT_MS = 10_000;
 /** The leader waits this long before a failover, because it may itself have been paused and have missed heartbeats. */

@@ -84,7 +84,10 @@ export class PoolChats implements ChatPool {
     );
   }
 
-  /** [CHAT-10] Call this method when the partner may have changed. */
+  /**
+   * [CHAT-10] Tells `members` who the chat's partner is, so that the partner's devices can be checked before they join.
+   * Must be called when the partner may have changed.
+   */
   nameInvitee(): void {
     this.openPool.members.setInvitee(this.partner);
   }

@@ -101,8 +101,9 @@ export class TransferHistory {
       return false;
     const record = await openPool.record(entryId);
     if (this.#scope.isClosed) return false;
-    // [REC-11] This device recorded the transfer, so it once had the file's message at that log position. If it is not
-    // there, it has been moved to a new log. A deletion there would go unnoticed, so the transfer is removed.
+    // [REC-11] If this device recorded the transfer, it once had the file's message at `entryId`. If the message is
+    // gone, it was moved to a new log after a fork. This check would miss a deletion in the new log, so the file counts
+    // as deleted now.
     const isOffer = entry === undefined && ['file', 'whisper'].includes(record?.header.kind ?? '');
     if (!isOffer && openPool.members.newestId(deviceId) === openPool.deviceId) return true;
     // This device may never get the file's message. The file then counts as deleted once it is older than the pool's

@@ -12,7 +12,7 @@ export type Targets = ReadonlyMap<string, Target>;
 
 export interface BorrowedTargets {
   readonly targets: Targets;
-  /** [PUSH-15] If true, the shared pool's mailbox or backup may have newer subscriptions. */
+  /** [PUSH-15] True if the pool from which `targets` come may have newer subscriptions in its mailbox or backup. */
   readonly isBehind: boolean;
 }
 

@@ -31,13 +31,13 @@ import {
 import { OPENERS_PER_PASSKEY_MAX, PAIRS_MAX, READ_BACK_INTERVAL_MS } from './limits.ts';
 import {
   byAge,
+  decodeIfSigned,
   isMatchingPair,
   isValidKeyStatement,
   isVouchedFor,
   knowsHead,
   paperPoint,
   passkeyOf,
-  verified,
 } from './proofs.ts';
 
 /** A sync run is one pass over the backup of the person's own pool. */
@@ -187,7 +187,7 @@ export class Keyrings {
     items: readonly Item[],
   ): Promise<readonly Bytes[]> {
     const [{ crypto }, { chain }] = [this.#engine.platform, syncRun];
-    const statement = await verified(crypto, chain, 'personkey', items[0]?.data);
+    const statement = await decodeIfSigned(crypto, chain, 'personkey', items[0]?.data);
     const item =
       statement && items.find(({ data }) => equalBytes(taggedHash('person', data), statement.ring));
     const keyring = decoded(item?.data, keyringSchema);

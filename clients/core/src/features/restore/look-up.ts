@@ -7,7 +7,7 @@ import type { FeatureContext, SignIn } from '../../engine/context.ts';
 import type { PersonKey } from '../../identity/person/person-keys.ts';
 import { NotNow } from '../../mailbox/task.ts';
 import { LOOK_UP_WAIT_MS } from './limits.ts';
-import { byAge, isValidKeyStatement, verified } from './proofs.ts';
+import { byAge, decodeIfSigned, isValidKeyStatement } from './proofs.ts';
 
 export async function lookUp(
   engine: FeatureContext,
@@ -27,7 +27,9 @@ export async function lookUp(
     const chain = engine.chains.user(user);
     const items = byUser.get(toHex(user[1]))?.slice(0, BACKUP_PERSON_STREAMS_MAX);
     if (chain === undefined || items === undefined) return [];
-    const all = items.map(([, data]) => verified(engine.platform.crypto, chain, 'personkey', data));
+    const all = items.map(([, data]) =>
+      decodeIfSigned(engine.platform.crypto, chain, 'personkey', data),
+    );
     return (await Promise.all(all))
       .flatMap((it) => (it && isValidKeyStatement(it, chain) ? [it] : []))
       .sort(byAge)

@@ -26,7 +26,7 @@ type Signed = { personkey: Statement; personvalues: Saved };
  * Resolves to the decoded data if a device of the account with the capability `full` has signed it, even one that has
  * been revoked since. Otherwise resolves to undefined.
  */
-export async function verified<Tag extends keyof Signed>(
+export async function decodeIfSigned<Tag extends keyof Signed>(
   crypto: CryptoPort,
   chain: UserChain,
   tag: Tag,

@@ -26,7 +26,7 @@ import {
 } from '../notifications/prepared-pushes.ts';
 import type { SyncRun } from './keyrings.ts';
 import { ALL_PUSHES_MAX, ONLINE_LIST_WAIT_MS, POOL_PUSHES_MAX } from './limits.ts';
-import { verified } from './proofs.ts';
+import { decodeIfSigned } from './proofs.ts';
 
 /** These prefixes mark the streams of pushes. The names of other `values` streams start with a key's id instead. */
 const PREFIXES: Readonly<Record<Saying, Bytes>> = {
@@ -54,7 +54,7 @@ export class SavedPushes {
     if (this.#last?.id === stream.id) return this.#last.pushes;
     let data: Bytes | undefined;
     for await (const [, [item]] of this.#namespace.readAll([stream])) data ??= item?.data;
-    const saved = await verified(this.#engine.platform.crypto, chain, 'personvalues', data);
+    const saved = await decodeIfSigned(this.#engine.platform.crypto, chain, 'personvalues', data);
     if (saved?.pushes) this.#last = { id: stream.id, pushes: saved.pushes };
     return saved?.pushes ?? [];
   }

@@ -32,7 +32,7 @@ import { standingRecords } from '../../pool/standing-records.ts';
 import type { Saved } from './forms.ts';
 import type { Keyrings, SyncRun } from './keyrings.ts';
 import { ALL_STANDING_BYTES_MAX, STANDING_BYTES_MAX, STANDING_RECORDS_MAX } from './limits.ts';
-import { verified } from './proofs.ts';
+import { decodeIfSigned } from './proofs.ts';
 
 /**
  * The devices' last-seen times are not saved, because they change at every start and a new device can do without them.
@@ -88,7 +88,7 @@ export class SavedValues {
     openPool: OpenPool | undefined,
   ): Promise<boolean> {
     const opened = await this.#cipherOf(item.name)?.open(item, item.data);
-    const saved = await verified(this.#engine.platform.crypto, chain, 'personvalues', opened);
+    const saved = await decodeIfSigned(this.#engine.platform.crypto, chain, 'personvalues', opened);
     if (saved === undefined || openPool?.scope.isClosed) return false;
     if (openPool !== undefined)
       return !(await openPool.peers.sync.receive(saved.records ?? [])).needsChains;

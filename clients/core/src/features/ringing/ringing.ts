@@ -227,7 +227,9 @@ class PoolRinging {
     const calls = this.#calls();
     for (const { heard, ring } of calls) this.#trackDuration(heard, ring);
     const parts = calls.map(({ heard, entry, ring }) =>
-      entry.mine ? this.#asCaller(heard, entry, ring) : this.#asCalled(heard, entry, ring),
+      entry.mine
+        ? this.#asCaller(heard, entry, ring)
+        : this.#handleIncomingCall(heard, entry, ring),
     );
     const awaited = calls.flatMap(({ heard, entry, ring }) => this.#awaited(heard, entry, ring));
     if (awaited.length > 0) parts.push({ awaitedInCall: awaited });
@@ -309,7 +311,7 @@ class PoolRinging {
   }
 
   /** [RING-3] Handles somebody else's call: decides whether to ring, and writes `accepted` once this device joins. */
-  #asCalled(heard: TrackedCall, entry: Message, { state }: Ring): Shown {
+  #handleIncomingCall(heard: TrackedCall, entry: Message, { state }: Ring): Shown {
     const openPool = this.#openPool;
     const pool = openPool.view();
     const { id: entryId, author: caller } = entry;

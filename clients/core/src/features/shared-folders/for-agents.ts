@@ -20,7 +20,7 @@ export {
   isConflictCopy,
   namesOfConflict,
 } from './folder-index/conflict-names.ts';
-export { linkedIn, linkOf } from './folder-index/file-links.ts';
+export { findFileByLink, linkOf } from './folder-index/file-links.ts';
 export {
   DELETED,
   FOLDER,

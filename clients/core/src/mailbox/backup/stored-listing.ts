@@ -32,7 +32,7 @@ export class StoredListing {
   /** Maps the key of each row that has been read or written to the stream version in that row. */
   #versions = new Map<string, number | undefined>();
   /** The set has the entries whose rows have been read. It is undefined once all rows have been read. */
-  #entries: Set<Id> | undefined = new Set();
+  #loadedEntryIds: Set<Id> | undefined = new Set();
   /** The streams that have left the backup since the stored cursor, by id. Rows loaded later must not add them back. */
   readonly #gone = new Map<string, Stream>();
   /** The streams in `#gone` for which `showLosses` has not yet looked up the file that they belonged to. */
@@ -47,7 +47,7 @@ export class StoredListing {
     namespace.loadStored = () => this.#load();
     namespace.onAnswer = (isWhole, gone) => {
       this.#wasListedAnew ||= isWhole;
-      for (const stream of this.#entries ? gone : []) {
+      for (const stream of this.#loadedEntryIds ? gone : []) {
         this.#gone.set(stream.id, stream);
         this.#goneToLookUp.push(stream);
       }
@@ -55,11 +55,11 @@ export class StoredListing {
   }
 
   get isPartial(): boolean {
-    return this.#entries !== undefined;
+    return this.#loadedEntryIds !== undefined;
   }
 
   has(entryId: Id): boolean {
-    return this.#entries?.has(entryId) ?? true;
+    return this.#loadedEntryIds?.has(entryId) ?? true;
   }
 
   get #cursorKey(): string {
@@ -83,7 +83,7 @@ export class StoredListing {
     const row = decoded(await store.get(this.#cursorKey), cursorSchema);
     const isPartial = history.hasUnreadFiles && row !== undefined;
     const streams = await this.#read(isPartial ? '/open/' : '/');
-    if (!isPartial) this.#entries = undefined;
+    if (!isPartial) this.#loadedEntryIds = undefined;
     const stored = row ? { ...row, streams } : await this.#readRowOf050();
     // The listing is valid only for the user who stored it. After a sign-in has expired, another person may sign in on
     // this device, and the pool's history may be hidden from that person.
@@ -115,12 +115,12 @@ export class StoredListing {
    * all rows are added.
    */
   async add(entryIds: () => readonly Id[]): Promise<void> {
-    const [entries, openPool] = [this.#entries, this.#openPool];
+    const [entries, openPool] = [this.#loadedEntryIds, this.#openPool];
     if (this.#wasListedAnew || openPool.history.isReadingSettled) await openPool.allFiles();
     if (entries === undefined) return;
     if (!openPool.history.hasUnreadFiles) {
       await this.#addPart('/settled/');
-      this.#entries = undefined;
+      this.#loadedEntryIds = undefined;
       return this.#index.update();
     }
     const unread = entryIds().filter((it) => !entries.has(it));
@@ -129,7 +129,7 @@ export class StoredListing {
     for (const id of unread) entries.add(id);
   }
 
-  /** Resolves with the number of rows. */
+  /** Adds the cached streams under the key prefix `part` to the namespace. Resolves with the number of rows read. */
   async #addPart(part: string): Promise<number> {
     const streams = await this.#read(part);
     for (const stream of streams)
@@ -145,7 +145,7 @@ export class StoredListing {
     for (const stream of this.#goneToLookUp.splice(0)) {
       const entryId = this.isPartial && (await this.#index.readLabel(stream));
       if (!entryId || (await this.#addPart(`/settled/${entryId}/`)) === 0) continue;
-      this.#entries?.add(entryId);
+      this.#loadedEntryIds?.add(entryId);
       await this.#openPool.message(entryId);
     }
   }

@@ -29,7 +29,10 @@ export class PoolNames {
   readonly #renames = new Renames();
   /** The records that set a name, by record id in hex. */
   readonly #records = new Map<string, StoredRecord>();
-  /** A long name takes two records: one has it shortened, the other in full. The keys are the ids of the first kind. */
+  /**
+   * Maps the id of a record with a shortened name to the full name. A long name does not fit into that record, so a
+   * second record carries it in full.
+   */
   readonly #fullNames = new Map<string, { readonly device: Bytes; readonly name: string }>();
   #poolNaming: ShownChange | undefined;
 

@@ -161,8 +161,8 @@ export class LogEnds {
    * log's author was removed.
    */
   removalEndOf(logKey: string): End | undefined {
-    // A log that no statement names may grow again when its author has joined again, unless a ruling has disowned the
-    // log.
+    // If the removal did not list this log, the chain stops ending the log once its author rejoins. A disowned log must
+    // stay ended even then, because its records are a thief's.
     const inChain =
       this.#deps.chainEndOf(logKey) ?? (this.isDisowned(logKey) ? PERMANENT_EMPTY_END : undefined);
     return inChain && furthestKeptEnd(inChain, this.#rulingsOn(logKey));

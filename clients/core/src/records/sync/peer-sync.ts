@@ -74,7 +74,10 @@ export class PeerSync {
   /** The pages that the peer has asked for. Each log key maps to the seq before which the page ends. */
   readonly #wantedPages = new Map<string, number>();
   readonly #wantedBodies: Bytes[] = [];
-  /** The bodies (hex ids) that the peer requested and this device lacks. The peer asks only once, so they are owed. */
+  /**
+   * The ids (hex) of the records whose bodies the peer requested and this device lacks. The peer asks only once, so
+   * this device forwards each body when it arrives.
+   */
   readonly #bodiesOwedToPeer = new Set<string>();
   readonly #clock: Pick<Clock, 'after'>;
   #cancelTimeout: (() => void) | undefined;

@@ -40,7 +40,7 @@ export function WindowDialog({ onClose }: { readonly onClose: () => void }) {
   );
 }
 
-const command = (words: string) => (
+const commandAsCode = (words: string) => (
   <code className="window-command" dir="ltr">
     {words}
   </code>
@@ -48,8 +48,8 @@ const command = (words: string) => (
 
 /** The values for the placeholders `open` and `quit` in the translated texts. */
 const COMMANDS = {
-  open: command('rockpool open'),
-  quit: command('rockpool open --quit'),
+  open: commandAsCode('rockpool open'),
+  quit: commandAsCode('rockpool open --quit'),
 };
 
 const WEB_CLIENT_DIALOGS = {

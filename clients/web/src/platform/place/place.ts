@@ -17,7 +17,10 @@ export interface Place {
 /** The page at this path is for borrowed computers and stores nothing. It uses the same fragments as the normal page. */
 export const BORROWED_PAGE = '/borrowed';
 
-/** Opens the page that receives a text or file from somebody nearby by a short code. `#nearby=CODE` includes it. */
+/**
+ * This fragment opens the page on which a short code fetches a text or file from somebody nearby. The form
+ * `#nearby=CODE` supplies the code, so that nobody has to type it.
+ */
 export const NEARBY_PAGE = '#nearby';
 
 /**

@@ -101,7 +101,10 @@ export class ChosenFolder {
     return { ok: false, error: { code: 'FILE_CHANGED', message, remedy: t('chooseFolderAgain') } };
   }
 
-  /** Browsers report neither a folder's modification time nor whether a file is executable. */
+  /**
+   * Describes one file or subfolder of the archive. A subfolder gets the time `folderMs`, and no file is marked as
+   * executable, because browsers report neither a folder's modification time nor a file's permissions.
+   */
   #memberOf({ path, file }: Found, folderMs: number): FolderMember {
     const content = file ?? new Blob();
     return {

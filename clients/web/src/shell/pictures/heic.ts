@@ -22,7 +22,7 @@ export async function displayable(image: Blob): Promise<Blob | ImageFault> {
 
 /** Each image gets a new worker. Ending the worker frees its memory, and stops it if a damaged file makes it hang. */
 async function convert(image: Blob): Promise<Blob | ImageFault> {
-  // Only the bundler can resolve this import, and tests load this file without it.
+  // This import is dynamic, because only the bundler can resolve it, and tests load this file without the bundler.
   const url = await import('./heic-worker.ts?worker&url').catch(logged('libheif was not loaded.'));
   if (!url) return 'unreadable';
   const worker = new Worker(trustedWorkerUrl(url.default), { type: 'module' });

@@ -95,7 +95,10 @@ export class BackupBundles implements RecordReader {
     );
   }
 
-  /** Returns whether this device has fetched the list of records in the backup. Until then, `isNamed` is false. */
+  /**
+   * Returns whether this device has fetched the list of records in the backup. Until then, it cannot tell whether the
+   * backup has a bundle's record, so `isNamed` returns false.
+   */
   get hasListedRecords(): boolean {
     return this.#backup.components.namespace.cursor !== undefined;
   }

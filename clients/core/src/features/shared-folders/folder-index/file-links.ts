@@ -13,7 +13,7 @@ export function linkOf({ path, data, size }: Version): string {
 }
 
 /** The path's hash finds a file whose content was replaced, and the content's hash finds a file that was renamed or moved. */
-export function linkedIn(index: FolderIndex, link: string): Version | undefined {
+export function findFileByLink(index: FolderIndex, link: string): Version | undefined {
   const [ofPath, ofContent] = [link.slice(0, HASH_CHARACTERS), link.slice(HASH_CHARACTERS)];
   const files = [...versionsIn(index, '')].filter(({ kind }) => kind !== 'folder');
   const same = files.filter(({ data }) => ofContent !== '' && data.startsWith(ofContent));

@@ -35,7 +35,7 @@ import {
   namesOfConflict,
 } from '../folder-index/conflict-names.ts';
 import type { Deletion } from '../folder-index/deleted-files.ts';
-import { linkedIn, linkOf } from '../folder-index/file-links.ts';
+import { findFileByLink, linkOf } from '../folder-index/file-links.ts';
 import { overridingChange, type Version } from '../folder-index/folder-index.ts';
 import {
   childrenIn,
@@ -191,7 +191,8 @@ export class OnDemandFolder {
     const top = childrenIn(index, '');
     const found = () =>
       words ? matchesIn(index, words) : path === '' ? top : childrenIn(index, path);
-    const all = link === undefined ? found() : [linkedIn(index, link) ?? []].flat().map(listed);
+    const all =
+      link === undefined ? found() : [findFileByLink(index, link) ?? []].flat().map(listed);
     const isDirectory = path === '' || index.target(path)?.kind === 'folder';
     const isFetching = this.uploaded.isFetching || (!isCurrent && this.#isReadingBackup);
     const [waiting, there] = [this.#waitingBatches(), this.backup.stored.items()];

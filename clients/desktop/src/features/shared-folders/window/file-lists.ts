@@ -2,8 +2,8 @@
 
 import {
   childrenIn,
+  findFileByLink,
   inListOrder,
-  linkedIn,
   linkOf,
   matchesIn,
   namesOfConflict,
@@ -32,7 +32,7 @@ export const filesIn: Lister<FolderLists['folderFiles']> = ({ folder }, listing)
   const { ledger } = folder.context;
   const { path: directory = '', words, link } = listing;
   if (link !== undefined)
-    return pageOf([linkedIn(ledger.index, link) ?? []].flat(), listing, ({ path }) => ({
+    return pageOf([findFileByLink(ledger.index, link) ?? []].flat(), listing, ({ path }) => ({
       ...fileAt(folder, path),
       kind: kindOf(folder, path),
     }));

@@ -86,7 +86,8 @@ export function Welcome(props: {
       {t(to)}
     </Button>
   );
-  // A lack of passkeys suggests that the page runs in another app's web view, where it cannot be installed either.
+  // A browser without passkey support is probably another app's web view. Rockpool cannot be installed from there, so
+  // the app is suggested only if passkeys work.
   const hasPasskeys = view.capabilities.thisDevice;
   const isInWebView = lacksPasskeys || (error?.code === 'PASSKEY_UNAVAILABLE' && !hasPasskeys);
   const isNewcomer = arrival.kind === 'invite' && !signsIn;

@@ -99,20 +99,20 @@ const CHECKS: Readonly<Record<string, Check<unknown>>> = {
   l: within(LAYER_MAX),
   [ERASED]: oneOf(0, 1),
 };
-const piece = bytesUpTo(IMAGE_PIECE_BYTES, 1);
+const imagePieceSchema = bytesUpTo(IMAGE_PIECE_BYTES, 1);
 
 export const idOf = (key: string): string => key.slice(1);
 export const isPieceKey = (key: string): boolean => Number(key[0]) < IMAGE_PIECES_MAX;
 export const newId = (): string => crypto.randomUUID().slice(-12);
 
 export function isValid(key: string, value: unknown): boolean {
-  const check = /^\d/.test(key) && isPieceKey(key) ? piece : CHECKS[key[0] ?? ''];
+  const check = /^\d/.test(key) && isPieceKey(key) ? imagePieceSchema : CHECKS[key[0] ?? ''];
   return check !== undefined && ID.test(idOf(key)) && check(value) === undefined;
 }
 
 /**
- * Returns undefined if the shape is erased, or if the record with one of its fields is missing. `get` must return only
- * validated values.
+ * Assembles a shape from its stored fields. Returns undefined if the shape is erased or one of its fields is missing.
+ * `get` must return only validated values, because this function does not check them.
  */
 export function shapeOf(id: string, get: (key: string) => unknown): Shape | undefined {
   return get(ERASED + id) === 1 ? undefined : shapeEvenIfErased(id, get);

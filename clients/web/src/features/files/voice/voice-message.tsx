@@ -15,14 +15,14 @@ import { isPlayable } from './track.ts';
 const t = texts('voice', english);
 
 /** This flat waveform is shown for a voice message whose sender supplied none. */
-const EVEN_WAVEFORM: readonly number[] = Array(WAVEFORM_BARS).fill(48);
+const FLAT_WAVEFORM: readonly number[] = Array(WAVEFORM_BARS).fill(48);
 
 type Props = { readonly entry: FileEntry; readonly poolId: Id };
 
 export function VoiceMessage({ entry, poolId }: Props) {
   useFileFromBackup(poolId, entry);
   const isHere = entry.transfer.state === 'complete' && isPlayable(entry);
-  const { waveform = EVEN_WAVEFORM, durationMs } = entry.preview ?? {};
+  const { waveform = FLAT_WAVEFORM, durationMs } = entry.preview ?? {};
   return (
     <article className="voice-message" aria-label={t('voiceMessage')}>
       {isHere ? (

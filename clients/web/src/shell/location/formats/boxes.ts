@@ -20,7 +20,7 @@ const WITH_EMBEDDED = ['mpvd', 'sefd', 'jumb'];
 const LOCATION_KEY = /(?:^|\.)(?:location|gps)(?:$|[._-])/i;
 
 const UUID_BYTES = 16;
-const UUIDS = new Map<string, (content: Region, file: Region) => Promise<unknown>>([
+const ERASERS_BY_UUID = new Map<string, (content: Region, file: Region) => Promise<unknown>>([
   ['be7acfcb97a942e89c71999491e3afac', eraseInXmp],
   // The next two UUIDs identify Exif and IPTC in JPEG 2000.
   ['4a706754696666457869662d3e4a5032', eraseInExif],
@@ -83,7 +83,7 @@ async function eraseInBox(box: Box, file: Region): Promise<unknown> {
 }
 
 async function eraseInUuid(box: Region, file: Region): Promise<unknown> {
-  const erase = UUIDS.get(toHex(await box.read(0, UUID_BYTES)));
+  const erase = ERASERS_BY_UUID.get(toHex(await box.read(0, UUID_BYTES)));
   return erase === undefined ? box.eraseEmbedded() : erase(box.part(UUID_BYTES), file);
 }
 
