@@ -86,8 +86,7 @@ export function Welcome(props: {
       {t(to)}
     </Button>
   );
-  // A browser without passkey support is probably another app's web view. Rockpool cannot be installed from there, so
-  // the app is suggested only if passkeys work.
+  // A browser without passkeys is probably another app's web view, from which Rockpool cannot be installed.
   const hasPasskeys = view.capabilities.thisDevice;
   const isInWebView = lacksPasskeys || (error?.code === 'PASSKEY_UNAVAILABLE' && !hasPasskeys);
   const isNewcomer = arrival.kind === 'invite' && !signsIn;
