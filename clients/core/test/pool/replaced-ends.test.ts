@@ -190,6 +190,9 @@ t.test('[POOL-20] what a person had disowned stays hidden after their removal', 
   const again = await restart(b, placeB);
   await settle(a);
   t.same([shown(again), a.pool.unconfirmed], [['in time'], undefined]);
+  const { ends } = again.openPool.logs;
+  const disowned = [...ends.ruledLogs()].filter((logKey) => ends.isDisowned(logKey));
+  t.equal(disowned.length, 1, 'the ruling stays in force, because the log is no shorter now');
   await stopAll(a, again, c);
 });
 

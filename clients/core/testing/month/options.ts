@@ -19,7 +19,6 @@ export function readOptions() {
       shrink: { type: 'boolean' },
       trace: { type: 'boolean' },
       mutant: { type: 'string' },
-      mutants: { type: 'boolean' },
     },
   });
   const [seed, seeds] = [Number(values.seed), Number(values.seeds)];

@@ -3,8 +3,6 @@
 import type { Mutant } from '@rockpool/system/testing';
 import type { Property } from '../model/violation.ts';
 
-export { putBack } from '@rockpool/system/testing';
-
 /** With this seed, the steps pass with today's engine, and violate this property with the mutant. */
 export interface MonthMutant extends Mutant {
   readonly seed: number;

@@ -2,7 +2,6 @@
 
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import { killMutants } from '@rockpool/system/testing';
 import { PROPERTIES } from '../model/violation.ts';
 import type { MonthMutant } from './mutant.ts';
 
@@ -20,6 +19,3 @@ export async function killBySteps({ id, seed, steps, violates }: MonthMutant): P
   if (stdout.includes(PROPERTIES[violates])) return `violates "${violates}"`;
   throw new Error(`its steps do not violate "${violates}":\n${stdout}${stderr}`);
 }
-
-export const runMutants = (mutants: readonly MonthMutant[], print: (line: string) => void) =>
-  killMutants(mutants, killBySteps, print);
