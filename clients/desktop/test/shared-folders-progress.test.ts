@@ -151,16 +151,25 @@ t.test('names alone are no second copy, nor is what only a reader has changed', 
   await t.rejects(waitForSecondCopy(taskOf(b)), { code: 'SHARED_FOLDER_ONLY_HERE' });
 });
 
+t.test('[FOLD-13] of two devices that free the same files at once, one keeps them', async (t) => {
+  const files = { 'in/one': '1', 'in/two': '2' };
+  const { a, b } = await pair(t, files);
+  const { wanted } = taskOf(a).folder.settings;
+  const results = await Promise.allSettled([a, b].map((it) => freeFiles(taskOf(it), 'in')));
+  // A device that is refused keeps all files again, so the slower device may be allowed to free them.
+  const refused = [a, b].filter((_, at) => results[at]?.status === 'rejected');
+  t.ok(refused.length > 0, 'not both');
+  for (const result of results)
+    if (result.status === 'rejected') t.match(result.reason, { code: 'SHARED_FOLDER_NO_KEEPER' });
+  for (const device of refused) {
+    t.strictSame(taskOf(device).folder.settings.wanted, wanted, 'it wants all files again');
+    await holds(device, { in: '/', ...files });
+  }
+});
+
 t.test('[FOLD-13] files are freed only while another device keeps them', async (t) => {
   const files = { 'in/one': '1', 'in/two': '2', three: '3' };
   const { network, a, b } = await pair(t, files);
-  const results = await Promise.allSettled([a, b].map((it) => freeFiles(taskOf(it), 'in')));
-  t.match(
-    results,
-    [a, b].map(() => ({ reason: { code: 'SHARED_FOLDER_NO_KEEPER' } })),
-    'not both',
-  );
-  await network.agree();
   const restore = await b.backUpStore();
   t.strictSame(await freeFiles(taskOf(b), 'in'), { files: 2, bytes: 2, keptFiles: 0 });
   await t.rejects(freeFiles(taskOf(a), 'in'), { code: 'SHARED_FOLDER_NO_KEEPER' });

@@ -1,5 +1,15 @@
-// Computers and phones use a folder with mailbox and backup, while months pass, quotas fill and computers are destroyed. A seed fixes
-// the steps; the timing of the disk still varies. More: FOLDER_SEEDS=1-100 FOLDER_STEPS=40 npx node THIS_FILE
+// Computers and phones use a folder with mailbox and backup, while months pass, quotas fill and computers are
+// destroyed. A seed fixes the steps; the timing of the disk still varies.
+// More: FOLDER_SEEDS=1-100 FOLDER_STEPS=40 npx node THIS_FILE
+//
+// Whole engines run in virtual time. The model knows only what people have written, and what they were told is backed
+// up. It checks:
+// - A computer that says "Up to date", and a phone whose list is current, has all that was called backed up before it
+//   started, or five seconds ago.
+// - Twice in each seed, all computers are destroyed. After 60 days, a new phone and then a new computer each get all of
+//   that alone.
+//
+// No device runs an earlier release, and the servers lose no data.
 import { isDeepStrictEqual } from 'node:util';
 import t, { type Test } from 'tap';
 import { Club, sizesOn } from './kit/folder-club.ts';

@@ -1,5 +1,13 @@
-// Two to four devices change the same tree at random, while all kinds of accidents happen to them. A seed
-// fixes the steps; the timing of the disk still varies. More: FOLDER_SEEDS=1-500 FOLDER_STEPS=300 npx node THIS_FILE
+// Two to four devices change the same tree at random, while all kinds of accidents happen to them. A seed fixes the
+// steps; the timing of the disk still varies. More: FOLDER_SEEDS=1-500 FOLDER_STEPS=300 npx node THIS_FILE
+//
+// All devices lose their connections, are killed, leave and join again, renew their keys and fill their disks. Most
+// also pause, free files, go back in time, have wrong clocks, and lose their disk or are restored from a backup. It
+// checks:
+// - They end with equal trees, and with all content that nobody has replaced or deleted. A bin does not count. Content
+//   may be missing only if the test has destroyed the last copy under its path.
+// - After each turn and each frame, `upToDate`, `hasSecondCopy` and `lacks` agree with the disks, apart from changes
+//   that an agent cannot have read yet.
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
