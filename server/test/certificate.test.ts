@@ -81,7 +81,7 @@ t.test('a limit of the authority is named, and its pause is kept', async (t) => 
   const started = start();
   t.match(found(), [{ words: /has no certificate/ }], 'it is noted before the node can be ready');
   await started;
-  const reason = /too many certificates \(HTTP 429\).*again in 34 h,/s;
+  const reason = /too many certificates \(HTTP 429\).*next attempt is in 34 h,/s;
   t.match(lines.at(-1), reason);
   t.notMatch(lines.at(-1), /DNS/);
   t.match(found(), [{ tone: 'bad', words: /has no certificate/, remedy: reason }]);

@@ -1,8 +1,10 @@
-// Three machines go through rounds of faults while devices write. It throws if
+// Three machines go through rounds of faults while devices write. They run the real roles, stores, feeds, followers and
+// choosers in virtual time, over disks in memory and a model of the cluster. In each round up to two standbys fall
+// behind, and then the active machine or all of them fail. Between rounds, items are damaged or the active machine runs
+// out of space. It throws if
 // - an answer is given for one copy although no node says so, or by a mailbox that has been replaced,
 // - a mailbox takes over without an acknowledged change, unless all that have it have been away for a minute, or for
-// ten
-//   seconds after a power cut,
+//   ten seconds after a power cut,
 // - a mailbox without free space goes on serving although a standby has space, or
 // - after a round the machines differ from the ledger, or do not get in sync.
 
