@@ -33,6 +33,7 @@ export interface LogRetention {
   readonly bytesMax: number;
 }
 
+/** Each group keeps this much of its applied log, because entries cost a slow follower less than a snapshot. */
 export const DEFAULT_RETENTION: LogRetention = {
   entries: 10_000,
   bytes: 4_194_304,

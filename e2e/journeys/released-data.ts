@@ -1,3 +1,6 @@
+// Opens copies of the data of each release, whose commands must print the same JSON as then, apart from new fields. The
+// clock is that of the data, because sign-ins expire. The port is fixed, so a machine can run this journey only once at
+// a time.
 import assert from 'node:assert/strict';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';

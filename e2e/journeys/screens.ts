@@ -1,3 +1,5 @@
+// Opens all scenes of the gallery. Each scene and dialog costs a page load and a run of axe in two appearances, and
+// each scene in German too, so add them sparingly.
 import assert from 'node:assert/strict';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';

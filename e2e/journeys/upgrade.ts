@@ -1,4 +1,7 @@
 // Three machines go from the previous release to this version one by one, while people sign in and mail waits.
+//
+// The third machine dies before its turn. The cluster version must rise without it, for which the nodes' clocks are set
+// ten minutes ahead. A page and an agent that were refused must send what they have kept once they are updated.
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';

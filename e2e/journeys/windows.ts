@@ -1,4 +1,9 @@
-// The setup program and what it installs, under Wine: three nodes and an agent on Windows, with an agent and a browser on Linux.
+// The setup program and what it installs, under Wine: three nodes and an agent on Windows, with an agent and a browser
+// on Linux.
+//
+// The setup program runs without its dialogs. ROCKPOOL_TEST_WINDOWS_SETUP names one to use instead of building it. Wine
+// shows nothing of the window, the tray, notifications, clicks on the menu entry or a link, access control lists, the
+// marks of downloads, virus scanners, the firewall, consoles or Edge.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';

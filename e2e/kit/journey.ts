@@ -1,4 +1,13 @@
 // A journey is a test of Playwright Test. These fixtures give it a browser, a cluster and people.
+//
+// Journeys imitate these parts:
+// - passkeys, cameras, microphones, shared screens and the on-screen keyboard
+// - the system's share sheet, "Open with", and its dialogs that give handles to files and folders
+// - Safari's separate storage for installed apps
+// - data channels and an empty file system in WebKitGTK, where files are tried in an agent's window
+// - older browsers, by deleting functions in Chromium
+// - push services, by a stub on loopback that checks VAPID and decrypts as a browser does
+// - OBS, by ffmpeg
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -35,7 +35,10 @@ export interface StunServerOptions {
   readonly addresses?: readonly string[];
   /** Also answer over TCP on the same port. Default: false. */
   readonly tcp?: boolean;
-  /** Share the port with other processes that set this too. Default: false. */
+  /**
+   * The port is shared with other processes that set this too; by default it is not. The kernel assigns each client to
+   * one process, even if that process hangs.
+   */
   readonly sharePort?: boolean;
   /** A second UDP port, for NAT behaviour discovery (RFC 5780). Requires exactly two addresses of one family. */
   readonly alternatePort?: number;

@@ -1,5 +1,7 @@
-// Compares what this clone offers to programs with released.txt, which has what the last release's user docs show.
-// With `--list`, it prints that listing for this clone instead.
+// Compares what this clone offers to programs with released.txt, which has what the last release's user docs show. With
+// `--list`, it prints that listing for this clone instead.
+//
+// What is gone or newly required fails the check. It sees schemas, not behaviour.
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';

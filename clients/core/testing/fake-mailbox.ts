@@ -1,5 +1,7 @@
-// The mailbox over HTTP in virtual time, with the faults that tests choose. The real server's code decides what it keeps and refuses.
-// It has no rate limits, and checks no signature of a ticket.
+// The mailbox over HTTP in virtual time, with the faults that tests choose. The real server's code decides what it
+// keeps and refuses. It has no rate limits, and checks no signature of a ticket.
+//
+// `npm test -- mailbox/contract` runs the same tests against this mailbox and the real one.
 
 import {
   type Bytes,

@@ -1,5 +1,9 @@
-// The simulated world of the engine's tests and simulations: fake servers and networks in virtual time, devices, and the
-// clients that run the real engine on them.
+// The simulated world of the engine's tests and simulations: fake servers and networks in virtual time, devices, and
+// the clients that run the real engine on them.
+//
+// - A TestWorld is the fake cluster with its mailbox and backup, the networks and the time.
+// - A TestDevice has a store, files, keys and an authenticator, which outlast the engines that it starts.
+// - A TestClient is one running engine.
 
 import { webcrypto } from 'node:crypto';
 import { crc32 } from 'node:zlib';

@@ -17,6 +17,7 @@ const PACKAGES = [
   ...['chromium', 'gnome-keyring', 'xdg-utils', 'fonts-dejavu-core'],
 ];
 const MIRROR = 'http://deb.debian.org/debian';
+/** A folder that has Debian 13 already. Without it, the first run makes one in /var/tmp. */
 const GIVEN = process.env['ROCKPOOL_TEST_DEBIAN_13'];
 const NAMESPACE = 'computer';
 const PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';

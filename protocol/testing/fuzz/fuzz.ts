@@ -1,4 +1,10 @@
-// Seeded fuzzing of a parser, under a cap on memory and time. docs/internals/testing.md says how to run it.
+// Seeded fuzzing of a parser, under a cap on memory and time. Valid samples are changed, and each input must be read or
+// refused. Coverage does not guide the changes. The decoders of pictures, PDF and mDNS are libraries, and are not
+// fuzzed.
+//
+// FUZZ_TARGET=photo chooses a target, FUZZ_SEEDS=17 or FUZZ_SEEDS=1-5000 its seeds, and FUZZ_SCALE=10 makes each run
+// ten times as long. A seed gives another input once the samples change, so keep a finding as a named test. The targets
+// `history` and `record-body` use random keys.
 
 import { Worker } from 'node:worker_threads';
 import { gzipSync } from 'node:zlib';

@@ -2,7 +2,7 @@
 
 import type { Material } from './mutate.ts';
 
-/** A module exports this as `target`. */
+/** A module exports this as `target`, and the `fuzz.test.ts` of its workspace names that module. */
 export interface FuzzTarget extends Material {
   /** How many inputs `npm test` tries. */
   readonly shortRuns: number;

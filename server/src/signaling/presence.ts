@@ -17,6 +17,10 @@ export const PRESENCE_LEASE_MS = 3000;
 export const PRESENCE_RENEW_MS = 1000;
 /** A node is asked for its full state at most this often. */
 export const PRESENCE_ASK_GAP_MS = 500;
+/**
+ * A node accepts this many presence entries from each other node. There is one for each pool and device, so about 1,600
+ * devices with 500 pools each fill the list.
+ */
 const ENTRIES_PER_NODE_MAX = PRESENCE_ENTRIES_PER_MESSAGE_MAX * RESET_PARTS_MAX;
 
 export interface PresentDevice {

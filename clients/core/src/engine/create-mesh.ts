@@ -10,6 +10,7 @@ import type { ChainFollower } from './chain-follower.ts';
 import type { ConnectedPools } from './connected-pools.ts';
 import type { EngineContext } from './context.ts';
 
+/** [ADM-5] A device reports failed connections at most this often, because a node accepts only 12 reports an hour from an account. */
 const REPORT_PAUSE_MS = 15 * 60_000;
 
 interface MeshEngine extends EngineContext {

@@ -1,4 +1,15 @@
-// A seeded year in which people lose all their devices, passkeys and papers (docs/internals/testing.md#lost-devices).
+// A seeded simulation in which four people share a pool with a backup, and no two devices are ever online together.
+// Months pass between their texts, whispers, files, notes and drafts. People lose all their devices, passkeys and paper
+// keys are replaced, and a member is removed. Two people join with only a paper key. It checks, without exceptions:
+// - After all devices of the pool are lost, each empty device shows all names and everything that its person could
+//   read.
+// - After nobody has come for a year, all are still signed in.
+// - A spare passkey, which may lack PRF or have its second prompt cancelled, restores exactly if the old device has
+//   said so.
+// - Each removal makes a thief, who has what was removed and every ciphertext that any device has made. The thief
+//   decrypts no later text, and cannot extend the keys of a lost device after the removal.
+//
+// The servers are honest and never fail, and all devices run this version.
 
 import assert from 'node:assert/strict';
 import { readPaperText, toHex } from '@rockpool/protocol';

@@ -1,5 +1,17 @@
-// One run of the simulation: devices meet, faults come and go while members write, the last faults stay for a while, everything
-// heals, and the pool comes to rest. The seed decides all of it.
+// One run of the simulation: devices meet, faults come and go while members write, the last faults stay for a while,
+// everything heals, and the pool comes to rest. The seed decides all of it.
+//
+// It runs the real mesh, logs, synchronization and exchange of blocks of one pool in virtual time. The network has five
+// kinds of NAT, pairs without a path, slow connections and disks, and loss. Devices stop, lose power and change
+// networks, paths break, the servers stop, and the network splits. In half of the pools, up to one member in eight lies
+// or drops what it should pass on.
+//
+// Honest devices that can reach each other (reach.ts) must connect, and get the same records and the files that they
+// want (properties.ts). That must hold at the start, while the last faults stay, and after everything has healed.
+// Connections and duplicates are bounded, and no honest device gets a strike.
+//
+// Chains, views, TURN, real cryptography and several pools on one device are not simulated. 500 seeds take about eight
+// minutes of one core.
 
 import { BLOCK_BYTES } from '@rockpool/protocol';
 import { Dice } from './dice.ts';

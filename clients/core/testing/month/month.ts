@@ -1,4 +1,4 @@
-// Runs the plan of a seed, or given steps. docs/internals/month.md describes the simulation.
+// Runs the plan of a seed, or given steps. main.ts describes the simulation.
 
 import { type PlanOptions, planOf } from './planner.ts';
 import { type Outcome, play, type Watcher } from './play.ts';

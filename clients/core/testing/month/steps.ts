@@ -26,7 +26,9 @@ export const DEVICE_VERBS = {
   remove: 'PERSON',
   keep: 'PERSON',
   disown: 'PERSON',
+  /** Demands that the device shows the message, and does not mark it as unconfirmed. */
   shows: 'MESSAGE',
+  /** Demands that the device does not store the message. */
   lacks: 'MESSAGE',
   'kept-days': 'DAYS',
   history: 'RULE',

@@ -1,4 +1,14 @@
-// People who lock their phones right after sending. docs/internals/testing.md says what must hold.
+// Four people lock their phones right after sending, for about half a year, so sign-ins are extended or expire. A page
+// is frozen or killed around any of its calls, or just as it shows a delivery status. Some messages are sent without a
+// server, and some just after a recipient has replaced their push subscription. It checks:
+// - A message that its sender has seen is there at the next start, and one that they have seen deleted is not.
+// - Once its delivery status is not the clock, each member's page lists the message, or a push tells of it.
+// - The same holds for any other stored message once its sender has come back, or Background Sync has run.
+// - A member whose keys have not expired then gets the text or the whole file, with nobody else online.
+//
+// All members visit when one replaces their subscription, because a sender who stays away for 30 days after that may
+// never learn of it (docs/known-faults.md). The composer and the service worker are not simulated: the journeys
+// `sending` and `locked-phones` kill and stop the processes of real browsers.
 
 import { BLOCK_BYTES, type Bytes, DEVICE_EXTENSION_MAX_MS, toHex } from '@rockpool/protocol';
 import { decodePush } from '@rockpool/protocol/push';

@@ -67,7 +67,10 @@ export const IN_BACKUP = {
   usualBytes: 32 * 2 ** 20,
   smallBytes: 8 * 2 ** 20,
   smallCountMax: 32,
-  /** An upload of at least this size resumes after a restart. */
+  /**
+   * An upload of at least this size resumes after a restart. A computer also withdraws its `backedUp` report once this
+   * many bytes wait for the backup.
+   */
   resumedBytes: 4 * 2 ** 20,
   keptMs: 30 * DAY_MS,
   shortKeptMs: 3 * DAY_MS,

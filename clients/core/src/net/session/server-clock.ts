@@ -6,8 +6,8 @@ import type { Platform } from '../../base/ports.ts';
 import { openNodeConnection } from './open-node-connection.ts';
 
 /**
- * A clock that is off by more than this amount is reported to the user. Other devices refuse records that are dated
- * more than ten minutes ahead.
+ * A clock that is off by more than this amount is reported to the user. Other devices refuse signals whose time is
+ * off by more than ten minutes.
  */
 const CLOCK_ERROR_MAX_MS = 5 * 60_000;
 const CHECK_MS = 10_000;

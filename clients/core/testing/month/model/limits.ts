@@ -1,4 +1,8 @@
-// The exceptions to the properties. Some are limits of the design, and some are known faults. docs/internals/month.md lists them.
+// The exceptions to the properties. Some are limits of the design, and some are the first two known faults of restored
+// devices in docs/known-faults.md. The model does not allow the other faults on that page, so one or two in a hundred
+// new seeds fail, by such a fault or by a gap in the model. Most of those seeds have a restored device.
+//
+// The model does not check that newcomers do lack a hidden history, unless a plan has the step `lacks`.
 
 import { personOf } from '../steps.ts';
 import type { Act, Facts, Message, Removal } from './facts.ts';

@@ -1,4 +1,7 @@
 // What is written by somebody who knows of a removal never reaches the removed, under any of their keys or invites.
+//
+// A device knows of a removal once it has made it, or has had a server for a minute. The property also covers all that
+// the mailbox has ever stored, under any key that was wrapped for the removed.
 
 import type { Facts } from './facts.ts';
 import type { Traces } from './screen.ts';

@@ -1,5 +1,8 @@
-// Which time limit may have deleted a message on a device. A limit applies there until the device has heard of a later one,
-// or could fetch that from the mailbox.
+// Which time limit may have deleted a message on a device. A limit applies there until the device has heard of a later
+// one, or could fetch that from the mailbox.
+//
+// The model counts on the mailbox once the author has had it for a minute, until it is emptied or restored, or the
+// reader's keys change. Only a ruling brings a lifted limit back.
 
 import type { Facts, Message, TimeLimit } from './facts.ts';
 import { isContested, mayBeForked, mayBeOverruled } from './limits.ts';
